@@ -19,7 +19,7 @@ class SelectorDiagnosticsTest {
     private static final FactGraph SHOP = TestFacts.graphOf(List.of(
             ":acme a :payment ; :fee 0.25 ; :days 1 ; :partner :giro ; :offers [ :fee 1 ] ; :since '2030-01-01'^^xsd:date .",
             ":giro a :payment ; :fee 1 ; :days 0.0 ; :partner :typo ; :since '2029-01-01'^^xsd:date .",
-            ":typo a :payment ; :fee '9.00' ; :since 'May' ."));
+            ":typo a :payment ; :fee '9,00' ; :since 'May' ."));
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """

@@ -189,6 +189,19 @@ class StoredRowsTest {
     }
 
     @Test
+    void decimalStringsAmongNumbersAreStoredInOrder() {
+        FactGraph graph = TestFacts.graphOf(List.of(
+                ":a a :card ; :fee '10.00' ; :upTo 9 .",
+                ":b a :card ; :fee 9.5 ; :upTo 9 .",
+                ":c a :card ; :fee 'free' ; :upTo 9 ."));
+        use(graph, selector(CHEAPEST), 16, MEMORY);
+
+        assertThat(graph.filterStoredRows(selector(CHEAPEST).with("amount", 1), budget(), Set.of()))
+                .map(TestFacts::names)
+                .contains(List.of("b", "a", "c"));
+    }
+
+    @Test
     void aTermThatOnlyUnreadFactsGainIsNoLongerUnknown() {
         FactGraph graph = shop(Reasoning.rdfs(), 10);
         SparqlSelector query = selector(CHEAPEST + " OPTIONAL { ?provider :fee :later }");

@@ -6,8 +6,10 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.apache.jena.graph.Node;
 import org.apache.jena.sparql.algebra.Op;
 import org.apache.jena.sparql.algebra.op.OpExtend;
 import org.apache.jena.sparql.algebra.op.OpFilter;
@@ -138,6 +140,15 @@ final class Comparisons {
         return transform.transform(
                 (ExprFunctionN) operator,
                 new ExprList(operator.getArgs().stream().map(argument).toList()));
+    }
+
+    List<@Nullable NodeValue> operandsOf(Binding row, Function<Node, NodeValue> parser) {
+        List<@Nullable NodeValue> values = new ArrayList<>(operands.size());
+        for (Var operand : operands) {
+            Node term = row.get(operand);
+            values.add(term == null ? null : parser.apply(term));
+        }
+        return values;
     }
 
     /** Returns a test of a row's operands, for one thread. ARQ evaluates it, with the same errors as in a filter. */

@@ -9,7 +9,6 @@ import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.semantics.sparql.RowOrder.Group;
 import io.tagbahn.semantics.sparql.RowOrder.Row;
 import io.tagbahn.text.Suggestions;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -87,15 +86,15 @@ public final class ProviderQuery {
         Op unsorted = query.hasOrderBy() ? ((OpOrder) unprojected).getSubOp() : unprojected;
         List<SortCondition> written = query.hasOrderBy() ? query.getOrderBy() : List.of();
         this.order = new RowOrder(
+                unsorted,
                 query.hasOrderBy() ? ((OpOrder) unprojected).getConditions() : List.of(),
                 written.stream()
                         .map(key -> ExprUtils.fmtSPARQL(key.getExpression()))
-                        .toList(),
-                terms.matched);
-        this.algebra = query.hasOrderBy() ? order.withKeys(unsorted) : rows;
+                        .toList());
+        this.algebra = query.hasOrderBy() ? order.rows : rows;
         Set<String> parameters = new HashSet<>(terms.randomFunctions.isEmpty() ? terms.read : Set.of());
         parameters.removeIf(this::isSetByQuery);
-        this.comparisons = Comparisons.of(order.withKeys(unsorted), parameters);
+        this.comparisons = Comparisons.of(order.rows, parameters);
     }
 
     private static void require(boolean condition, String reason) {
@@ -195,7 +194,8 @@ public final class ProviderQuery {
                                 "is not evaluated for each call, but only when the facts change; to spread calls, remove LIMIT or ask for ties")));
         List<Group> groups = evaluate(
                 algebra, graph, values, budget, NodeValue::makeNode, (provider, row) -> new Row(provider, List.of()));
-        return RowOrder.ranks(order.sort(groups, warnings), row -> true);
+        order.warnings(groups).forEach(warnings);
+        return RowOrder.ranks(order.sort(groups), row -> true);
     }
 
     /** Returns the variables that only the outer filter compares. The result of {@link #store} serves all of their values. */
@@ -211,7 +211,7 @@ public final class ProviderQuery {
             memory.addRow(comparisons.operands.size() + order.keyCount());
             return new Row(
                     isProviderComputed ? memory.keep(provider).asNode() : provider,
-                    RowOrder.valuesOf(RowOrder.termsOf(row, comparisons.operands), memory::keep));
+                    comparisons.operandsOf(row, memory::keep));
         });
         return new StoredRows(comparisons, order, groups, memory.bytes());
     }
@@ -227,8 +227,7 @@ public final class ProviderQuery {
         Map<List<@Nullable Node>, Group> byKey = new HashMap<>();
         graph.forEachRow(operation, terms.steps, values, budget, (provider, row) -> {
             budget.retainRow();
-            byKey.computeIfAbsent(
-                            order.keyOf(row), key -> new Group(RowOrder.valuesOf(key, parser), new ArrayList<>(1)))
+            byKey.computeIfAbsent(order.keyOf(row), key -> RowOrder.groupOf(key, parser))
                     .rows()
                     .add(rowOf.apply(provider, row));
         });

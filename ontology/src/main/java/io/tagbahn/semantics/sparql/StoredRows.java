@@ -30,6 +30,7 @@ public final class StoredRows {
     private final Comparisons comparisons;
     private final RowOrder order;
     private final boolean isSorted;
+    private final boolean hasWarnings;
     private final List<Group> groups;
     private final long operands;
     private final long bytes;
@@ -37,8 +38,9 @@ public final class StoredRows {
     StoredRows(Comparisons comparisons, RowOrder order, List<Group> unsorted, long bytes) {
         this.comparisons = comparisons;
         this.order = order;
-        this.isSorted = order.isUniform(unsorted);
-        this.groups = isSorted ? order.sort(unsorted, warning -> {}) : unsorted;
+        this.isSorted = order.isTotal(unsorted);
+        this.hasWarnings = !order.warnings(unsorted).isEmpty();
+        this.groups = isSorted ? order.sort(unsorted) : unsorted;
         this.operands =
                 unsorted.stream().mapToLong(group -> group.rows().size()).sum()
                         * Math.max(1, comparisons.operands.size());
@@ -51,8 +53,8 @@ public final class StoredRows {
     }
 
     /**
-     * Returns whether {@link #select} compares few values, and has nothing to sort. If a sort key mixes kinds, the order and its warnings
-     * depend on the selected rows.
+     * Returns whether {@link #select} compares few values, and has nothing to sort. If a sort key has no total order, the result
+     * depends on the selected rows.
      */
     public boolean isQuick() {
         return isSorted && operands <= QUICK_OPERANDS_MAX;
@@ -62,7 +64,7 @@ public final class StoredRows {
     public Map<Node, Integer> select(Binding values, Budget budget, Consumer<Diagnostic> warnings) {
         Predicate<List<@Nullable NodeValue>> test = comparisons.testOf(values, budget);
         Predicate<Row> isWanted = row -> test.test(row.operands());
-        if (isSorted) {
+        if (isSorted && !hasWarnings) {
             return RowOrder.ranks(groups, isWanted);
         }
         List<Group> wanted = new ArrayList<>();
@@ -73,6 +75,7 @@ public final class StoredRows {
                 wanted.add(new Group(group.key(), rows));
             }
         }
-        return RowOrder.ranks(order.sort(wanted, warnings), row -> true);
+        order.warnings(wanted).forEach(warnings);
+        return RowOrder.ranks(isSorted ? wanted : order.sort(wanted), row -> true);
     }
 }
