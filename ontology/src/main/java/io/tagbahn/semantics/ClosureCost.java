@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.syntax.ParseMeter;
 import java.util.HashSet;
 import java.util.List;
@@ -66,7 +67,7 @@ final class ClosureCost {
                 if (terms.add(term)) {
                     meter.require(ENTRY_BYTES * terms.size());
                     bytes += TERM_BYTES + (PlainNames.isTerm(term) ? NAME_BYTES + term.length() : 0);
-                    bytes += MergedOntologies.isOfSchemaOrg(term) ? ALIAS_BYTES + term.length() : 0;
+                    bytes += Facts.isOfSchemaOrg(term) ? ALIAS_BYTES + term.length() : 0;
                 }
             }
         }

@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-import io.tagbahn.semantics.description.NamedParts;
-import org.apache.jena.vocabulary.RDF;
-import org.apache.jena.graph.Triple;
-import org.apache.jena.graph.Graph;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Optional;
-import io.tagbahn.semantics.view.Synonyms;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.semantics.description.NamedParts;
+import io.tagbahn.semantics.view.Synonyms;
 import io.tagbahn.semantics.view.Versions;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,9 +13,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
+import org.apache.jena.graph.Triple;
+import org.apache.jena.vocabulary.RDF;
 
 /** Decides which statements need their hosts to be known, and finds the {@link Disputes} among those hosts. Thread-safe. */
 final class DisputeFinder {
@@ -30,8 +28,8 @@ final class DisputeFinder {
 
     private static final int QUERIES_MAX = 100;
 
-private final Graph graph;
-private final OwnStatements own;
+    private final Graph graph;
+    private final OwnStatements own;
     private final SharedFacts shared;
     private final Versions versions;
 
@@ -40,8 +38,8 @@ private final OwnStatements own;
 
     private final Map<String, DisputableFacts> byQuery = new ConcurrentHashMap<>();
 
-DisputeFinder(Graph graph, OwnStatements own, Versions versions) {
-this.graph = graph;
+    DisputeFinder(Graph graph, OwnStatements own, Versions versions) {
+        this.graph = graph;
         this.own = own;
         this.shared = own.shared();
         this.versions = versions;
@@ -49,8 +47,10 @@ this.graph = graph;
         Set<Node> agreed = agreedParts(named);
         this.open = shared.resources().stream()
                 .filter(resource -> versions.find(resource) != null
-                        || (!agreed.contains(resource) && (named.contains(resource) || shared.about(resource).size() > 1)))
-.collect(Collectors.partitioningBy(this::hasOneValueEach))
+                        || (!agreed.contains(resource)
+                                && (named.contains(resource)
+                                        || shared.about(resource).size() > 1)))
+                .collect(Collectors.partitioningBy(this::hasOneValueEach))
                 .entrySet()
                 .stream()
                 .sorted(Map.Entry.comparingByKey())
@@ -68,12 +68,14 @@ this.graph = graph;
         Set<Node> agreed = new HashSet<>();
         own.parts().forEach((description, statements) -> {
             described.addAll(statements);
-            statements.stream().collect(Collectors.groupingBy(shared::nameOf, Collectors.toSet())).forEach((part, stated) -> {
-                named.add(part);
-                if (stated.size() >= shared.readAbout(part).size() && stated.containsAll(shared.about(part))) {
-                    agreed.add(part);
-                }
-            });
+            statements.stream()
+                    .collect(Collectors.groupingBy(shared::nameOf, Collectors.toSet()))
+                    .forEach((part, stated) -> {
+                        named.add(part);
+                        if (stated.size() >= shared.readAbout(part).size() && stated.containsAll(shared.about(part))) {
+                            agreed.add(part);
+                        }
+                    });
         });
         if (!agreed.isEmpty()) {
             shared.resources().stream()
@@ -85,7 +87,7 @@ this.graph = graph;
         return agreed;
     }
 
-private boolean hasOneValueEach(Node resource) {
+    private boolean hasOneValueEach(Node resource) {
         List<String> statements = shared.readAbout(resource);
         return statements.stream().map(FactInput::predicateOf).distinct().count() == statements.size();
     }
@@ -97,7 +99,8 @@ private boolean hasOneValueEach(Node resource) {
         if (byQuery.size() >= QUERIES_MAX) {
             byQuery.clear();
         }
-        return byQuery.computeIfAbsent(selector.text(), text -> disputable(selector.query().patterns()));
+        return byQuery.computeIfAbsent(
+                selector.text(), text -> disputable(selector.query().patterns()));
     }
 
     /** Returns whether a pattern, with any values, matches a statement about a resource. */
@@ -107,18 +110,20 @@ private boolean hasOneValueEach(Node resource) {
         Node object = pattern.getObject().isURI() && predicate.equals(RDF.Nodes.type) ? pattern.getObject() : Node.ANY;
         List<Node> predicates = new ArrayList<>(synonyms.inverses().getOrDefault(predicate, List.of()));
         predicates.add(predicate);
-        return synonyms.spellingsOf(resource).stream().anyMatch(subject -> predicates.stream()
-                .flatMap(name -> synonyms.spellingsOf(name).stream())
-                .anyMatch(link -> synonyms.spellingsOf(object).stream().anyMatch(value -> graph.contains(subject, link, value))));
+        return synonyms.spellingsOf(resource).stream()
+                .anyMatch(subject -> predicates.stream()
+                        .flatMap(name -> synonyms.spellingsOf(name).stream())
+                        .anyMatch(link -> synonyms.spellingsOf(object).stream()
+                                .anyMatch(value -> graph.contains(subject, link, value))));
     }
 
     private DisputableFacts disputable(List<Triple> patterns) {
-Set<String> statements = new LinkedHashSet<>();
+        Set<String> statements = new LinkedHashSet<>();
         List<String> resources = new ArrayList<>();
         boolean isComplete = true;
         for (Node resource : open) {
             // Any pattern may match what a version of a provider states, which must not count for its other hosts.
-if (versions.find(resource) != null || patterns.stream().anyMatch(pattern -> reads(pattern, resource))) {
+            if (versions.find(resource) != null || patterns.stream().anyMatch(pattern -> reads(pattern, resource))) {
                 if (statements.size() + shared.readAbout(resource).size() > STATEMENTS_MAX) {
                     isComplete = false;
                 } else {
@@ -132,8 +137,9 @@ if (versions.find(resource) != null || patterns.stream().anyMatch(pattern -> rea
 
     Disputes find(Map<String, Set<InstanceId>> hostsByStatement, Map<String, Set<InstanceId>> hostsByProvider) {
         Map<InstanceId, List<String>> statementsByHost = new HashMap<>();
-        hostsByStatement.forEach((statement, hosts) -> hosts.forEach(host ->
-                statementsByHost.computeIfAbsent(host, first -> new ArrayList<>()).add(statement)));
+        hostsByStatement.forEach((statement, hosts) -> hosts.forEach(host -> statementsByHost
+                .computeIfAbsent(host, first -> new ArrayList<>())
+                .add(statement)));
         Map<Node, Set<String>> known = shared.byResource(hostsByStatement.keySet());
         Map<String, Set<Disputes.Group>> groups = new HashMap<>();
         Map<Node, List<String>> statements = new HashMap<>();
@@ -144,7 +150,9 @@ if (versions.find(resource) != null || patterns.stream().anyMatch(pattern -> rea
             if (!disputed.isEmpty()) {
                 disputed.forEach(resource -> statements.computeIfAbsent(
                         resource,
-                        first -> known.getOrDefault(resource, Set.of()).stream().sorted().toList()));
+                        first -> known.getOrDefault(resource, Set.of()).stream()
+                                .sorted()
+                                .toList()));
                 groups.put(provider, groupsOf(stated, disputed));
             }
         });
@@ -157,14 +165,15 @@ if (versions.find(resource) != null || patterns.stream().anyMatch(pattern -> rea
             Map<Node, Set<String>> described,
             Map<Node, Set<String>> known) {
         Set<Node> disputed = new HashSet<>();
-        stated.values().forEach(ofHost -> ofHost.forEach((resource, statements) -> {
-            Set<String> inDescription = described.get(resource);
-            if (inDescription != null
-                    ? !inDescription.containsAll(statements)
-                    : versions.find(resource) != null || !statements.equals(known.get(resource))) {
-                disputed.add(resource);
-            }
-        }));
+        stated.values()
+                .forEach(ofHost -> ofHost.forEach((resource, statements) -> {
+                    Set<String> inDescription = described.get(resource);
+                    if (inDescription != null
+                            ? !inDescription.containsAll(statements)
+                            : versions.find(resource) != null || !statements.equals(known.get(resource))) {
+                        disputed.add(resource);
+                    }
+                }));
         return disputed;
     }
 

@@ -1,36 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-import org.apache.jena.atlas.iterator.Iter;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Collectors;
-import java.util.HashSet;
-import io.tagbahn.model.InstanceId;
-import io.tagbahn.semantics.local.PersistentMap;
-import io.tagbahn.semantics.view.ViewGraph;
-import io.tagbahn.semantics.view.Views;
-import io.tagbahn.semantics.view.Versions;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.Diagnostics;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Literal;
 import io.tagbahn.semantics.description.Facts;
+import io.tagbahn.semantics.local.PersistentMap;
 import io.tagbahn.semantics.local.TransitiveGraph;
 import io.tagbahn.semantics.local.TripleCounts;
 import io.tagbahn.semantics.sparql.Budget;
 import io.tagbahn.semantics.sparql.QueriedGraph;
 import io.tagbahn.semantics.sparql.StoredRows;
+import io.tagbahn.semantics.view.Versions;
+import io.tagbahn.semantics.view.ViewGraph;
+import io.tagbahn.semantics.view.Views;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.jena.atlas.iterator.Iter;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
@@ -39,6 +38,7 @@ import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.engine.binding.Binding;
 import org.apache.jena.sparql.engine.binding.BindingBuilder;
 import org.apache.jena.util.iterator.ExtendedIterator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The ontologies, the facts and all conclusions of one run of a reasoner, for selectors to query. Immutable and thread-safe.
@@ -76,10 +76,22 @@ public final class FactGraph {
 
     /** @param facts the memory that the reasoner holds, in the facts of a {@link ReasoningBudget} */
     FactGraph(Contents contents, Closure closure, TagReasoner reasoner, long facts) {
-        this(contents, TripleCounts.of(contents.graph()), new TermChecks(contents.graph(), closure, reasoner), reasoner, facts, Disputes.NONE);
+        this(
+                contents,
+                TripleCounts.of(contents.graph()),
+                new TermChecks(contents.graph(), closure, reasoner),
+                reasoner,
+                facts,
+                Disputes.NONE);
     }
 
-    private FactGraph(Contents contents, TripleCounts counts, TermChecks checks, TagReasoner reasoner, long facts, Disputes disputes) {
+    private FactGraph(
+            Contents contents,
+            TripleCounts counts,
+            TermChecks checks,
+            TagReasoner reasoner,
+            long facts,
+            Disputes disputes) {
         this.contents = contents;
         this.graph = contents.graph();
         this.counts = counts;
@@ -129,11 +141,12 @@ public final class FactGraph {
      *
      * @param hostsByStatement for those of the {@link #disputable} statements whose hosts are known
      */
-    public Disputes findDisputes(Map<String, Set<InstanceId>> hostsByStatement, Map<String, Set<InstanceId>> hostsByProvider) {
+    public Disputes findDisputes(
+            Map<String, Set<InstanceId>> hostsByStatement, Map<String, Set<InstanceId>> hostsByProvider) {
         return finder().find(hostsByStatement, hostsByProvider);
     }
 
-/** Takes over the checks that would scan all descriptions, from a version that differs only in some of them. */
+    /** Takes over the checks that would scan all descriptions, from a version that differs only in some of them. */
     void inheritChecks(FactGraph earlier, List<Triple> added) {
         checks.inherit(earlier.checks, added);
     }
@@ -202,14 +215,17 @@ public final class FactGraph {
     public Providers select(SparqlSelector selector, Budget budget, Set<String> factTerms, Runnable storeLater) {
         Binding values = valuesOf(selector);
         // Stored rows have the names of providers, and so cannot tell one version from another.
-        Optional<RowStore.Entry> entry = namesVersion(values) ? Optional.empty() : store.use(selector); Optional<StoredRows> rows = entry.flatMap(RowStore.Entry::rows); List<Diagnostic> warnings = new ArrayList<>();
+        Optional<RowStore.Entry> entry = namesVersion(values) ? Optional.empty() : store.use(selector);
+        Optional<StoredRows> rows = entry.flatMap(RowStore.Entry::rows);
+        List<Diagnostic> warnings = new ArrayList<>();
         Map<Node, Integer> found = budget.enforceIsolatingRows(() -> {
             budget.checkDeadline();
             return rows.isPresent()
                     ? rows.get().select(values, budget, warnings::add)
                     : selector.query().run(queriedBy(selector, values), values, budget, warnings::add);
         });
-        TermChecks.Findings findings = checks.of(selector, values, factTerms, disputable(selector).isComplete());
+        TermChecks.Findings findings =
+                checks.of(selector, values, factTerms, disputable(selector).isComplete());
         if (entry.isPresent() && comparesOnlyLiterals(selector)) {
             entry.get().findings = findings;
         }
@@ -248,8 +264,8 @@ public final class FactGraph {
             RowStore.Allowance allowed = store.allow(entry, reasonerBytesMax);
             budget.limitSteps(allowed.steps());
             Binding values = valuesOf(selector);
-StoredRows rows = budget.enforceIsolatingRows(
-                    () -> selector.query().store(queriedBy(selector, values), values, budget, allowed.rows(), allowed.bytes()));
+            StoredRows rows = budget.enforceIsolatingRows(() -> selector.query()
+                    .store(queriedBy(selector, values), values, budget, allowed.rows(), allowed.bytes()));
             store.put(entry, rows, reasonerBytesMax);
         });
     }
@@ -257,7 +273,8 @@ StoredRows rows = budget.enforceIsolatingRows(
     private Binding valuesOf(SparqlSelector selector) {
         Views names = views().views();
         BindingBuilder builder = Binding.builder();
-        selector.boundTerms().forEach((variable, term) -> builder.add(Var.alloc(variable), names.termFor(FactInput.nodeOf(term))));
+        selector.boundTerms()
+                .forEach((variable, term) -> builder.add(Var.alloc(variable), names.termFor(FactInput.nodeOf(term))));
         return builder.build();
     }
 
@@ -281,7 +298,7 @@ StoredRows rows = budget.enforceIsolatingRows(
         return new QueriedGraph(graph, counts, names, renamesTerms, versions);
     }
 
-/** An IRI is a term of the selector, which has to be checked. */
+    /** An IRI is a term of the selector, which has to be checked. */
     private static boolean comparesOnlyLiterals(SparqlSelector selector) {
         for (String parameter : selector.query().comparedParameters()) {
             if (!(selector.boundTerms().get(parameter) instanceof Literal)) {
@@ -297,14 +314,17 @@ StoredRows rows = budget.enforceIsolatingRows(
         List<String> iris = new ArrayList<>(found.size());
         List<Integer> ranks = new ArrayList<>(found.size());
         Map<Integer, HostGroup> groups = new HashMap<>(0);
-HostViews known = views();
-boolean hasLiterals = false;
+        HostViews known = views();
+        boolean hasLiterals = false;
         for (Map.Entry<Node, Integer> provider : found.entrySet()) {
             hasLiterals |= provider.getKey().isLiteral();
             if (provider.getKey().isURI()) {
                 Optional<HostViews.Selected> group = known.groupOf(provider.getKey());
                 group.ifPresent(some -> groups.put(iris.size(), some.hosts()));
-                iris.add(group.isPresent() ? group.get().provider() : provider.getKey().getURI());
+                iris.add(
+                        group.isPresent()
+                                ? group.get().provider()
+                                : provider.getKey().getURI());
                 ranks.add(provider.getValue());
             }
         }
@@ -315,16 +335,20 @@ boolean hasLiterals = false;
                 Collections.unmodifiableList(iris),
                 Collections.unmodifiableList(ranks),
                 findings.unknownTerms(),
-                Diagnostics.ofEntries(diagnostics), Collections.unmodifiableMap(groups));
+                Diagnostics.ofEntries(diagnostics),
+                Collections.unmodifiableMap(groups));
     }
 
     /** Returns the providers that some values of a selector could select, or empty if there are more than the maximum. */
     public Optional<Set<String>> candidates(SparqlSelector selector, Iterator<String> described, int max) {
         Views names = views().views();
         Graph common = new ViewGraph(graph, names, selector.query().patterns(), () -> {});
-        return selector.query().required().find(common, counts, described, max).map(found -> found.stream()
-                .flatMap(name -> names.providersOf(Vocabulary.node(name)).stream())
-                .map(Node::getURI)
-                .collect(Collectors.toSet()));
+        return selector.query()
+                .required()
+                .find(common, counts, described, max)
+                .map(found -> found.stream()
+                        .flatMap(name -> names.providersOf(Vocabulary.node(name)).stream())
+                        .map(Node::getURI)
+                        .collect(Collectors.toSet()));
     }
 }

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-import org.apache.jena.vocabulary.RDF;
-import java.util.function.Consumer;
-import java.util.Set;
-import io.tagbahn.semantics.view.SchemaOrg;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Literal;
 import io.tagbahn.model.Statement;
@@ -14,12 +10,15 @@ import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.description.WholeDescriptions;
 import io.tagbahn.semantics.sparql.ComparableValues;
+import io.tagbahn.semantics.view.SchemaOrg;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.jena.datatypes.BaseDatatype;
@@ -29,6 +28,7 @@ import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.graph.Triple;
+import org.apache.jena.vocabulary.RDF;
 
 /** Turns tags into triples for one run of a reasoner, and notes which of them it has read. */
 final class FactInput {
@@ -44,7 +44,7 @@ final class FactInput {
     private final List<String> illTyped = new ArrayList<>();
     private final List<Axiom> types = new ArrayList<>();
     private final Predicate<String> readsPredicate;
-private final Optional<RepeatedFacts> repeated;
+    private final Optional<RepeatedFacts> repeated;
     private List<String> incomplete = List.of();
     private List<String> descriptions = List.of();
 
@@ -112,11 +112,11 @@ private final Optional<RepeatedFacts> repeated;
         }
     }
 
-private Optional<Triple> accept(String spelling, Function<Iri, Node> nodes) {
+    private Optional<Triple> accept(String spelling, Function<Iri, Node> nodes) {
         Statement fact = (Statement) Tag.parse(spelling);
         Triple triple = tripleOf(fact, nodes);
-Node object = triple.getObject();
-// A description keeps such a fact, or else a rule about its absence would select the provider.
+        Node object = triple.getObject();
+        // A description keeps such a fact, or else a rule about its absence would select the provider.
         if (object.isLiteral() && !isComparable(object) && !OwnedIri.isOwned(fact.subject())) {
             illTyped.add(spelling);
             return Optional.empty();
@@ -134,10 +134,12 @@ Node object = triple.getObject();
         return Triple.create(
                 nodes.apply(fact.subject()),
                 nodes.apply(Facts.isType(fact.predicate()) ? Statement.RDF_TYPE : fact.predicate()),
-                fact.object() instanceof Iri object ? nodes.apply(object) : SchemaOrg.withStandardDate(nodeOf(fact.object())));
+                fact.object() instanceof Iri object
+                        ? nodes.apply(object)
+                        : SchemaOrg.withStandardDate(nodeOf(fact.object())));
     }
 
-static Node nodeOf(Term term) {
+    static Node nodeOf(Term term) {
         if (!(term instanceof Literal literal)) {
             return Vocabulary.node(((Iri) term).value());
         }
@@ -187,7 +189,7 @@ static Node nodeOf(Term term) {
         return repeated.orElseThrow().referredTo();
     }
 
-List<String> incomplete() {
+    List<String> incomplete() {
         return incomplete;
     }
 

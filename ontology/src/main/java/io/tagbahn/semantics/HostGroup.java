@@ -32,22 +32,30 @@ public record HostGroup(Set<InstanceId> hosts, Condition condition) {
     public record Condition(String topics, String digest) {
 
         private static final String PREFIX = "urn:tagbahn:hosts:";
-        private static final Pattern ENTRY = Pattern.compile(PREFIX + "([0-9a-f.]*+):([0-9a-f]++):((?:[^%]|%[0-9A-F]{2})++)");
+        private static final Pattern ENTRY =
+                Pattern.compile(PREFIX + "([0-9a-f.]*+):([0-9a-f]++):((?:[^%]|%[0-9A-F]{2})++)");
 
         static Condition of(Collection<String> disputed, Collection<String> stated) {
             return new Condition(
-                    disputed.stream().map(Condition::topicOf).distinct().sorted().collect(Collectors.joining(".")),
+                    disputed.stream()
+                            .map(Condition::topicOf)
+                            .distinct()
+                            .sorted()
+                            .collect(Collectors.joining(".")),
                     digestOf(stated));
         }
 
         private static String topicOf(String statement) {
             int predicateEnd = statement.indexOf('>', statement.indexOf('>') + 1);
-            return HexFormat.of().toHexDigits(statement.substring(0, Math.max(0, predicateEnd)).hashCode());
+            return HexFormat.of()
+                    .toHexDigits(
+                            statement.substring(0, Math.max(0, predicateEnd)).hashCode());
         }
 
         private static String digestOf(Collection<String> statements) {
             return HexFormat.of()
-                    .toHexDigits(SelectionReport.digest(statements.stream().sorted().collect(Collectors.joining("\n"))));
+                    .toHexDigits(
+                            SelectionReport.digest(statements.stream().sorted().collect(Collectors.joining("\n"))));
         }
 
         /** Returns whether a host with these tags belongs to the group. */

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
@@ -49,7 +48,7 @@ final class HostViews {
     HostViews(FactGraph.Contents contents, TagReasoner reasoner, Disputes disputes) {
         OwnStatements own = contents.own();
         this.graph = contents.graph();
-this.reasoner = reasoner;
+        this.reasoner = reasoner;
         this.versions = contents.versions();
         this.synonyms = versions.synonyms();
         this.disputes = disputes;
@@ -106,7 +105,8 @@ this.reasoner = reasoner;
         return new Own(
                 List.of(subject),
                 List.of(),
-                synonyms.spellingsOf(name).stream().anyMatch(term -> reasoner.stated().mentions(term.getURI())));
+                synonyms.spellingsOf(name).stream()
+                        .anyMatch(term -> reasoner.stated().mentions(term.getURI())));
     }
 
     private void addNamedParts(Node version, OwnStatements own) {
@@ -161,7 +161,9 @@ this.reasoner = reasoner;
                 .collect(Collectors.toCollection(HashSet::new));
         List<Triple> triples = new ArrayList<>();
         for (Node subject : synonyms.spellingsOf(resource)) {
-            graph.find(subject, Node.ANY, Node.ANY).filterDrop(explained::contains).forEach(triples::add);
+            graph.find(subject, Node.ANY, Node.ANY)
+                    .filterDrop(explained::contains)
+                    .forEach(triples::add);
             reasoner.ontologyFacts().find(subject, Node.ANY).stream()
                     .flatMap(reasoner.hierarchy()::implied)
                     .filter(graph::contains)

@@ -36,10 +36,11 @@ final class IgnoredEquivalences {
         return missedTerms.computeIfAbsent(type, this::findMissedTerms).stream()
                 .filter(other -> !asked.contains(other))
                 .findFirst()
-                .map(other -> Diagnostic.about(
-                        type.getURI(),
-                        "does not match the facts that use <" + other
-                                + ">, because the reasoner ignores owl:equivalentClass; use the reasoner owl, or ask for both terms"));
+                .map(
+                        other -> Diagnostic.about(
+                                type.getURI(),
+                                "does not match the facts that use <" + other
+                                        + ">, because the reasoner ignores owl:equivalentClass; use the reasoner owl, or ask for both terms"));
     }
 
     private List<String> findMissedTerms(Node type) {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-import java.util.Collection;
-import io.tagbahn.semantics.local.Attribution;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.semantics.TagReasoner.Conclusions;
+import io.tagbahn.semantics.local.Attribution;
 import io.tagbahn.semantics.local.FactGroups;
 import io.tagbahn.semantics.rules.RuleLocality;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ public final class IncrementalReasoner {
 
     private boolean readsShared;
 
-/** Empty if the next run must read everything. */
+    /** Empty if the next run must read everything. */
     private Optional<LocalConclusions> local = Optional.empty();
 
     private Optional<String> obstacle = Optional.empty();
@@ -101,7 +101,7 @@ public final class IncrementalReasoner {
         return attribution.awaitedTags();
     }
 
-/**
+    /**
      * Applies changes, and runs the reasoner. Blocks until it finishes or reaches a limit. The changes are kept even if it fails.
      *
      * @param changes canonical spellings of tags that {@linkplain TagReasoner#isFact state facts}, and whether each exists now
@@ -113,7 +113,7 @@ public final class IncrementalReasoner {
         obstacle = Optional.empty();
         local = local.filter(kept -> kept.isFor(reasoner, withGraph));
         apply(reasoner, changes);
-if (local.isPresent()) {
+        if (local.isPresent()) {
             LocalConclusions kept = local.get();
             changed.removeIf(description -> !facts.isWhole(description) && !kept.hasRead(description));
             obstacle = kept.update(changed, memory, threads);
@@ -133,7 +133,8 @@ if (local.isPresent()) {
                             .map(hook -> "the reasoner has the hook "
                                     + hook.getClass().getSimpleName()));
             if (ofRules.isEmpty()) {
-                local = Optional.of(new LocalConclusions(reasoner, withGraph, facts, attribution, locality.constants(), memory));
+                local = Optional.of(
+                        new LocalConclusions(reasoner, withGraph, facts, attribution, locality.constants(), memory));
                 return local.get().conclusions();
             }
             obstacle = ofRules;

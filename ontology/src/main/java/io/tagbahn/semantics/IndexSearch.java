@@ -95,7 +95,7 @@ final class IndexSearch {
         return new MatchResult(matches, List.of(), List.of(), serviceNames);
     }
 
-List<String> diagnose(Providers providers, boolean hasTags, Predicate<String> isTag) {
+    List<String> diagnose(Providers providers, boolean hasTags, Predicate<String> isTag) {
         List<Diagnostic> diagnostics =
                 new ArrayList<>(Diagnostics.from(providers.diagnostics()).entries());
         providers.unknownTerms().forEach((term, warning) -> {

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-import io.tagbahn.semantics.local.Attribution;
-import io.tagbahn.semantics.view.Versions;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.TagReasoner.Conclusions;
+import io.tagbahn.semantics.local.Attribution;
 import io.tagbahn.semantics.local.DescriptionGraph;
 import io.tagbahn.semantics.local.FactGroups;
 import io.tagbahn.semantics.local.PersistentMap;
 import io.tagbahn.semantics.local.SharedTriples;
+import io.tagbahn.semantics.view.Versions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -47,8 +47,8 @@ final class LocalConclusions {
 
     private final TagReasoner reasoner;
     private final FactGroups facts;
-private final Attribution attribution;
-private final SharedFacts sharedFacts;
+    private final Attribution attribution;
+    private final SharedFacts sharedFacts;
     private final Reasoning.Plan plan;
     private final Set<String> pinned = new HashSet<>();
     private final Optional<String> backwardFailure;
@@ -56,7 +56,7 @@ private final SharedFacts sharedFacts;
     private final DerivedAxioms.SharedOrder sharedOrder;
     private final Map<String, Part> parts = new HashMap<>();
     private Optional<DescriptionGraph> graph;
-private Versions versions;
+    private Versions versions;
     private Conclusions conclusions;
 
     /** The memory of the shared part and all others. */
@@ -64,7 +64,12 @@ private Versions versions;
 
     /** Runs the reasoner over everything. */
     LocalConclusions(
-            TagReasoner reasoner, boolean withGraph, FactGroups facts, Attribution attribution, Set<Node> ruleTerms, MemoryBudget memory) {
+            TagReasoner reasoner,
+            boolean withGraph,
+            FactGroups facts,
+            Attribution attribution,
+            Set<Node> ruleTerms,
+            MemoryBudget memory) {
         this.reasoner = reasoner;
         this.facts = facts;
         this.attribution = attribution;
@@ -122,12 +127,12 @@ private Versions versions;
     }
 
     private OwnStatements ownStatements() {
-return new OwnStatements(sharedFacts, attribution.parts());
-}
+        return new OwnStatements(sharedFacts, attribution.parts());
+    }
 
-private static Set<String> descriptionsToPin(List<String> facts, FactInput input, Reasoning.Inference inference) {
+    private static Set<String> descriptionsToPin(List<String> facts, FactInput input, Reasoning.Inference inference) {
         Set<String> found = new HashSet<>(inference.builtins().failedDescriptions());
-found.addAll(input.referredTo());
+        found.addAll(input.referredTo());
         facts.forEach(fact -> FactGroups.forEachReference(fact, found::add));
         inference
                 .derived()
@@ -168,7 +173,9 @@ found.addAll(input.referredTo());
         Optional<String> obstacle = backwardFailure
                 .filter(any -> !changed.isEmpty())
                 .or(() -> changed.stream().filter(pinned::contains).findFirst().map(LocalConclusions::pinnedReason));
-        List<String> added = changed.stream().filter(each -> facts.isWhole(each) && !attribution.isWithheld(each)).toList();
+        List<String> added = changed.stream()
+                .filter(each -> facts.isWhole(each) && !attribution.isWithheld(each))
+                .toList();
         Batch batch = new Batch();
         if (obstacle.isEmpty() && !added.isEmpty()) {
             List<String> spellings =
@@ -238,7 +245,8 @@ found.addAll(input.referredTo());
         graph = graph.map(earlier -> earlier.with(batch.triples));
         versions = graph.map(triples -> versions.with(removed, added, triples)).orElse(versions);
         PersistentMap<String, String> read = descriptions.build();
-        Optional<FactGraph> next = graph.map(triples -> new FactGraph(new FactGraph.Contents(triples, read, versions, ownStatements()), closure, reasoner, size));
+        Optional<FactGraph> next = graph.map(triples -> new FactGraph(
+                new FactGraph.Contents(triples, read, versions, ownStatements()), closure, reasoner, size));
         conclusions
                 .graph()
                 .ifPresent(earlier -> next.orElseThrow()
@@ -247,8 +255,8 @@ found.addAll(input.referredTo());
                                 batch.triples.values().stream()
                                         .flatMap(List::stream)
                                         .toList()));
-        conclusions = new Conclusions(
-                closure, read, conclusions.illTyped(), incomplete, conclusions.diagnostics(), next);
+        conclusions =
+                new Conclusions(closure, read, conclusions.illTyped(), incomplete, conclusions.diagnostics(), next);
     }
 
     /** Divides the results of one run between the shared part and the descriptions. */

@@ -2,6 +2,7 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.model.Iri;
+import io.tagbahn.semantics.description.Facts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,9 +25,6 @@ record MergedOntologies(
         Set<String> aliases,
         Map<String, Set<String>> domains,
         Map<String, Set<String>> ranges) {
-
-    private static final String SCHEMA_ORG_HTTP = "http://schema.org/";
-    private static final String SCHEMA_ORG_HTTPS = "https://schema.org/";
 
     /** @throws IllegalArgumentException if two ontologies have the same IRI */
     static MergedOntologies of(List<Ontology> ordered, OntologyScope scope) {
@@ -69,30 +67,24 @@ record MergedOntologies(
         return new MergedOntologies(axioms, warnings, mentioned, aliases, domains, ranges);
     }
 
-    /** Schema.org publishes its terms with both {@code http} and {@code https}, which RDF treats as different IRIs. */
-    static boolean isOfSchemaOrg(String term) {
-        return term.startsWith(SCHEMA_ORG_HTTP) || term.startsWith(SCHEMA_ORG_HTTPS);
-    }
-
     /** Adds an equivalence for each term of schema.org in the axioms, and returns the terms that no ontology has. */
     private static Set<String> equateSchemes(List<Axiom> axioms, Set<String> mentioned) {
         Set<String> stated = new HashSet<>();
         for (Axiom axiom : axioms) {
-            if (isOfSchemaOrg(axiom.subject())) {
+            if (Facts.isOfSchemaOrg(axiom.subject())) {
                 stated.add(axiom.subject());
             }
-            if (isOfSchemaOrg(axiom.object())) {
+            if (Facts.isOfSchemaOrg(axiom.object())) {
                 stated.add(axiom.object());
             }
         }
         Set<String> aliases = new HashSet<>();
         for (String term : stated) {
-            boolean isHttp = term.startsWith(SCHEMA_ORG_HTTP);
-            String other = (isHttp ? "https" : "http") + term.substring(term.indexOf(':'));
-            axioms.add(new Axiom(AxiomKind.SAME_AS, isHttp ? term : other, isHttp ? other : term));
-            if (!stated.contains(other) && !mentioned.contains(other)) {
-                aliases.add(other);
-            }
+            List<String> both = Facts.withBothSchemes(term);
+            axioms.add(new Axiom(AxiomKind.SAME_AS, both.get(0), both.get(1)));
+            both.stream()
+                    .filter(other -> !stated.contains(other) && !mentioned.contains(other))
+                    .forEach(aliases::add);
         }
         return aliases;
     }

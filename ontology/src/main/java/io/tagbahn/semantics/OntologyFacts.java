@@ -2,7 +2,6 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.semantics.description.Facts;
-import io.tagbahn.semantics.view.SchemaOrg;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,13 +38,14 @@ final class OntologyFacts {
                     .find(subject, Node.ANY, object)
                     .filterKeep(triple -> isFact(triple) && filterOf(document).test(triple))
                     .forEach(triple -> found.add(ReasonerInput.asRead(document, triple)));
-}
+        }
         return found;
     }
 
     /** Returns whether a restriction of OWL has a term as its value. */
     boolean isRestrictedTo(Node term) {
-        return ontologies.stream().anyMatch(ontology -> ontology.graph().contains(Node.ANY, OWL.hasValue.asNode(), term));
+        return ontologies.stream()
+                .anyMatch(ontology -> ontology.graph().contains(Node.ANY, OWL.hasValue.asNode(), term));
     }
 
     private static boolean isFact(Triple triple) {

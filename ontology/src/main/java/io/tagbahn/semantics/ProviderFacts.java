@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-import java.util.HashMap;
-import java.util.Map;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Literal;
@@ -14,8 +12,10 @@ import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.rules.PredicateSet;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -142,7 +142,9 @@ public final class ProviderFacts {
             graph.graph()
                     .find(copies.getOrDefault(subject, subject), Node.ANY, Node.ANY)
                     .mapWith(triple -> Triple.create(
-                            subject, triple.getPredicate(), originals.getOrDefault(triple.getObject(), triple.getObject())))
+                            subject,
+                            triple.getPredicate(),
+                            originals.getOrDefault(triple.getObject(), triple.getObject())))
                     .filterDrop(registered::contains)
                     .forEach(triple -> addKnown(triple, described.contains(subject), graph));
         }
@@ -155,20 +157,22 @@ public final class ProviderFacts {
                 .filter(OwnedIri::isProvider)
                 .map(version -> Vocabulary.node(version.originalProvider()))
                 .orElse(triple.getSubject());
-        if (graph.isInOntology(triple) || graph.isInOntology(Triple.create(original, triple.getPredicate(), triple.getObject()))) {
+        if (graph.isInOntology(triple)
+                || graph.isInOntology(Triple.create(original, triple.getPredicate(), triple.getObject()))) {
             stated.add("stated: " + text + ", by an ontology");
         } else if (!closure.facts().orElseThrow().contains(text)) {
             if (!isTrivial(triple)) {
                 concluded.add("concluded: " + text);
             }
         } else if (hasOwn) {
-            leftOut.add("left out by selectors: " + text + ", because only other hosts state it, and this one describes that resource itself");
+            leftOut.add("left out by selectors: " + text
+                    + ", because only other hosts state it, and this one describes that resource itself");
         } else {
             stated.add("stated: " + text + ", by another host");
         }
     }
 
-private static String spelling(Triple triple) {
+    private static String spelling(Triple triple) {
         return NodeFmtLib.strNodesNT(triple.getSubject(), triple.getPredicate(), triple.getObject());
     }
 

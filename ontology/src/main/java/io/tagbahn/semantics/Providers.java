@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-import io.tagbahn.model.Instance;
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.model.Instance;
 import java.util.List;
 import java.util.Map;
 
@@ -18,7 +18,11 @@ import java.util.Map;
  */
 @Internal
 public record Providers(
-        List<String> iris, List<Integer> ranks, Map<String, String> unknownTerms, List<String> diagnostics, Map<Integer, HostGroup> groups) {
+        List<String> iris,
+        List<Integer> ranks,
+        Map<String, String> unknownTerms,
+        List<String> diagnostics,
+        Map<Integer, HostGroup> groups) {
 
     public static final Providers NONE = new Providers(List.of(), List.of(), Map.of(), List.of(), Map.of());
 

@@ -2,16 +2,18 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.semantics.description.Facts;
-import java.util.Optional;
 import io.tagbahn.semantics.local.TransitiveGraph;
+import io.tagbahn.semantics.view.SchemaOrg;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.jena.atlas.iterator.Iter;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
@@ -41,7 +43,7 @@ final class RdfsEntailment implements Entailment {
     private final Graph stored;
     private final TransitiveGraph closed;
     private final ReasoningBudget budget;
-private final Optional<RegistryHierarchy> registry;
+    private final Optional<RegistryHierarchy> registry;
 
     /** The classes and properties under {@code owl:Nothing}. */
     private final Set<Node> unsatisfiable = new HashSet<>();
@@ -53,11 +55,11 @@ private final Optional<RegistryHierarchy> registry;
     private final boolean storesInheritedTypes;
 
     /**
- * @param rules supply the axioms of RDFS
- * @param registry adds to the {@link #triples}; a closure knows that hierarchy already
- */
+     * @param rules supply the axioms of RDFS
+     * @param registry adds to the {@link #triples}; a closure knows that hierarchy already
+     */
     RdfsEntailment(Graph data, List<Rule> rules, Optional<RegistryHierarchy> registry, ReasoningBudget budget) {
-this.registry = registry;
+        this.registry = registry;
         this.data = data;
         this.budget = budget;
         this.stored = new DisjointUnion(data, concluded);
@@ -247,7 +249,9 @@ this.registry = registry;
     private Set<Node> beyondRdfs(Set<Node> above, Node term, Node hierarchy) {
         above.removeIf(upper -> Facts.isSchemaTerm(upper.getURI()));
         if (!above.isEmpty()) {
-            above.removeAll(closed.above(term, hierarchy));
+            // A selector finds a term of schema.org with either scheme.
+            Stream.concat(Stream.of(term), closed.above(term, hierarchy).stream())
+                    .forEach(known -> SchemaOrg.spellingsOf(known).forEach(above::remove));
         }
         return above;
     }

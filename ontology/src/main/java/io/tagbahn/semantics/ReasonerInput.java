@@ -108,7 +108,7 @@ final class ReasonerInput {
     }
 
     /** Returns the test for the triples of an ontology that a reasoner may read. */
-static Predicate<Triple> filter(Ontology ontology, OntologyScope scope) {
+    static Predicate<Triple> filter(Ontology ontology, OntologyScope scope) {
         AxiomReader reader = new AxiomReader(ontology, scope, "").read();
         Set<String> doubtful = reader.omitted().stream().map(Axiom::subject).collect(Collectors.toSet());
         Predicate<String> inScope = subject -> scope == OntologyScope.EVERYTHING || reader.isOwn(subject);
@@ -150,7 +150,7 @@ static Predicate<Triple> filter(Ontology ontology, OntologyScope scope) {
                 SchemaOrg.withStandardDate(prefixBlankNode(triple.getObject(), document)));
     }
 
-/** Makes a blank node unique across documents, each of which numbers its blank nodes from zero. */
+    /** Makes a blank node unique across documents, each of which numbers its blank nodes from zero. */
     private static Node prefixBlankNode(Node node, int document) {
         return node.isBlank() ? NodeFactory.createBlankNode("d" + document + node.getBlankNodeLabel()) : node;
     }

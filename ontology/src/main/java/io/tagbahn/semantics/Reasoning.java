@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-import io.tagbahn.semantics.description.NamedParts;
-import io.tagbahn.semantics.local.PersistentMap;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.description.Facts;
+import io.tagbahn.semantics.description.NamedParts;
+import io.tagbahn.semantics.local.PersistentMap;
 import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.semantics.rules.RuleTerms;
 import io.tagbahn.semantics.rules.StandardRules;
@@ -124,8 +124,9 @@ public final class Reasoning {
                 Optional<Consumer<Triple>> entailed,
                 ReasoningBudget budget) {
             SafeBuiltins builtins = new SafeBuiltins(budget);
-            Entailment inferred = rules.map(set ->
-                            isRdfs ? new RdfsEntailment(data, set.rules(), hierarchy, budget) : set.bind(data, builtins, budget))
+            Entailment inferred = rules.map(set -> isRdfs
+                            ? new RdfsEntailment(data, set.rules(), hierarchy, budget)
+                            : set.bind(data, builtins, budget))
                     .orElseGet(() -> new Entailment.Stated(data));
             DerivedAxioms derived = new DerivedAxioms(data, inferred, order, isSubject, budget);
             entailed.ifPresent(target -> FactGraph.materialize(inferred.triples(), target, budget));
@@ -329,8 +330,7 @@ public final class Reasoning {
         if (rules.isEmpty()) {
             return Closure.of(all, scope);
         }
-        Derivation derivation = derive(
-                        all, scope, new FactInput(), terms(), Optional.empty(), memory, Optional.empty())
+        Derivation derivation = derive(all, scope, new FactInput(), terms(), Optional.empty(), memory, Optional.empty())
                 .derivation();
         derivation.diagnostics().forEach(log::warn);
         return Closure.withDerived(all, scope, derivation);
@@ -350,10 +350,16 @@ public final class Reasoning {
                 .filter(TagReasoner::isFact)
                 .map(Tag::spelling)
                 .toList();
-        PersistentMap.Editor<String, List<String>> parts = PersistentMap.<String, List<String>>empty().edit();
+        PersistentMap.Editor<String, List<String>> parts =
+                PersistentMap.<String, List<String>>empty().edit();
         for (Description description : descriptions) {
             String provider = description.provider().value();
-            parts.put(provider, new NamedParts(description.tags().stream().map(Tag::spelling).toList()).all(provider));
+            parts.put(
+                    provider,
+                    new NamedParts(description.tags().stream()
+                                    .map(Tag::spelling)
+                                    .toList())
+                            .all(provider));
         }
         TagReasoner.Conclusions conclusions = new TagReasoner(this, ontologies, OntologyScope.EVERYTHING)
                 .querying(PredicateSet.ALL)
@@ -443,7 +449,10 @@ public final class Reasoning {
             List<Ontology> documents,
             OntologyScope scope,
             FactInput facts,
-            RuleTerms terms, Optional<RegistryHierarchy> hierarchy, MemoryBudget memory, Optional<Consumer<Triple>> entailed) {
+            RuleTerms terms,
+            Optional<RegistryHierarchy> hierarchy,
+            MemoryBudget memory,
+            Optional<Consumer<Triple>> entailed) {
         List<Ontology> included = included(documents);
         Predicate<String> readsLiterals = iri -> !readsTags || facts.reads(iri) || Facts.isSchemaTerm(iri);
         List<String> diagnostics = new ArrayList<>();
@@ -487,7 +496,11 @@ public final class Reasoning {
 
     private Plan plan(List<Ontology> included, Optional<RegistryHierarchy> hierarchy, boolean needsAllTriples) {
         boolean axiomsSuffice = isRdfs && !needsAllTriples && ReasonerInput.hasNoAxiomAliases(included);
-        return new Plan(rules, isRdfs, axiomsSuffice ? ReasonerInput.AXIOM_PREDICATES : ReasonerInput.ALL_PREDICATES, hierarchy);
+        return new Plan(
+                rules,
+                isRdfs,
+                axiomsSuffice ? ReasonerInput.AXIOM_PREDICATES : ReasonerInput.ALL_PREDICATES,
+                hierarchy);
     }
 
     /** A class of its own, so that {@link Reasoning} loads without Jena and can say that it is missing. */

@@ -8,7 +8,6 @@ import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.semantics.view.SchemaOrg;
 import io.tagbahn.semantics.view.Synonyms;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -47,23 +46,6 @@ final class RegistryHierarchy {
 
     private Set<Node> above(Node term, Hierarchy order) {
         Set<Node> found = new HashSet<>();
-        SchemaOrg.spellingsOf(term).forEach(spelling -> addAbove(spelling, order, found));
-        // One ontology may continue the hierarchy of another with the other scheme.
-        for (Set<Node> added = Set.copyOf(found); !added.isEmpty(); ) {
-            Set<Node> more = new HashSet<>();
-            added.stream()
-                    .flatMap(upper -> SchemaOrg.spellingsOf(upper).stream())
-                    .filter(spelling -> !found.contains(spelling))
-                    .forEach(spelling -> addAbove(spelling, closure.predicates(), more));
-            more.removeAll(found);
-            found.addAll(more);
-            added = more;
-        }
-        found.remove(term);
-        return found;
-    }
-
-    private void addAbove(Node term, Hierarchy order, Set<Node> found) {
         int node = term.isURI() ? closure.node(term.getURI()) : -1;
         if (node >= 0) {
             order.forEachAbove(node, above -> {
@@ -72,6 +54,8 @@ final class RegistryHierarchy {
                 }
             });
         }
+        found.remove(term);
+        return found;
     }
 
     private boolean isIri(int node) {
@@ -88,46 +72,51 @@ final class RegistryHierarchy {
         return Stream.concat(Stream.of(fact.getPredicate()), aboveProperty(fact.getPredicate()).stream())
                 .flatMap(predicate -> Stream.concat(
                                 Stream.of(fact.getObject()),
-                                predicate.equals(RDF.Nodes.type) ? aboveType(fact.getObject()).stream() : Stream.empty())
+                                predicate.equals(RDF.Nodes.type)
+                                        ? aboveType(fact.getObject()).stream()
+                                        : Stream.empty())
                         .map(object -> Triple.create(subject, predicate, object)));
     }
 
     /** Adds the predicates whose statements match one of these. */
     PredicateSet withSources(PredicateSet predicates) {
         PatternTerms terms = new PatternTerms(closure);
-        Set<String> found = new HashSet<>();
-        for (String predicate : predicates.iris()) {
-            TransitiveGraph.reachable(
-                            Vocabulary.node(predicate),
-                            upper -> SchemaOrg.spellingsOf(upper).stream()
-                                    .flatMap(spelling -> Concepts.iri(spelling.getURI()).stream())
-                                    .flatMap(iri -> terms.matchingPredicate(iri, MatchMode.SPECIALISE))
-                                    .filter(name -> !Axiom.isBlank(name))
-                                    .map(Vocabulary::node)
-                                    .iterator())
-                    .forEach(source -> found.add(source.getURI()));
-        }
-        return predicates.union(PredicateSet.of(found));
+        return predicates.union(PredicateSet.of(predicates.iris().stream()
+                .flatMap(predicate -> SchemaOrg.spellingsOf(Vocabulary.node(predicate)).stream())
+                .flatMap(spelling -> Concepts.iri(spelling.getURI()).stream())
+                .flatMap(iri -> terms.matchingPredicate(iri, MatchMode.SPECIALISE))
+                .toList()));
     }
 
     /** A cycle of subclasses needs no group, because its classes inherit each other's instances. */
     private Map<Node, List<Node>> equivalentTerms() {
         Map<Node, List<Node>> equals = new HashMap<>();
         for (Axiom axiom : closure.axioms()) {
-            if (axiom.kind().effect() == AxiomKind.Effect.EQUAL && hasSynonyms(axiom.subject()) && hasSynonyms(axiom.object())) {
-                Node one = SchemaOrg.spellingsOf(Vocabulary.node(axiom.subject())).get(0);
-                Node other = SchemaOrg.spellingsOf(Vocabulary.node(axiom.object())).get(0);
-                equals.computeIfAbsent(one, first -> new ArrayList<>()).add(other);
-                equals.computeIfAbsent(other, first -> new ArrayList<>()).add(one);
+            if (axiom.kind().effect() == AxiomKind.Effect.EQUAL
+                    && hasSynonyms(axiom.subject())
+                    && hasSynonyms(axiom.object())) {
+                Node one =
+                        SchemaOrg.spellingsOf(Vocabulary.node(axiom.subject())).get(0);
+                Node other =
+                        SchemaOrg.spellingsOf(Vocabulary.node(axiom.object())).get(0);
+                if (!one.equals(other)) {
+                    equals.computeIfAbsent(one, first -> new ArrayList<>()).add(other);
+                    equals.computeIfAbsent(other, first -> new ArrayList<>()).add(one);
+                }
             }
         }
         Map<Node, List<Node>> groups = new HashMap<>();
         for (Node term : equals.keySet()) {
             if (!groups.containsKey(term)) {
-                List<Node> group = TransitiveGraph.reachable(term, member -> equals.getOrDefault(member, List.of()).iterator()).stream()
-                        .flatMap(member -> SchemaOrg.spellingsOf(member).stream())
-                        .sorted(Comparator.comparing(this::isFormerName).thenComparing(Node::getURI))
-                        .toList();
+                List<Node> group =
+                        TransitiveGraph.reachable(
+                                        term,
+                                        member -> equals.getOrDefault(member, List.of())
+                                                .iterator())
+                                .stream()
+                                .flatMap(member -> SchemaOrg.spellingsOf(member).stream())
+                                .sorted(Comparator.comparing(this::isFormerName).thenComparing(Node::getURI))
+                                .toList();
                 group.forEach(member -> groups.put(member, group));
             }
         }
@@ -138,8 +127,10 @@ final class RegistryHierarchy {
         return !Axiom.isBlank(term) && !Facts.isStandard(term) && !PlainNames.isTerm(term);
     }
 
-private boolean isFormerName(Node term) {
-        return Concepts.iri(term.getURI()).flatMap(closure.concepts()::renamedTo).isPresent();
+    private boolean isFormerName(Node term) {
+        return Concepts.iri(term.getURI())
+                .flatMap(closure.concepts()::renamedTo)
+                .isPresent();
     }
 
     private Map<Node, List<Node>> inverses(Synonyms names) {

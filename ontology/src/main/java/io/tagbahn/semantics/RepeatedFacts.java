@@ -42,7 +42,8 @@ final class RepeatedFacts {
             return fact;
         }
         return FactGroups.ownerOf(fact.getSubject())
-                .map(description -> copiesOf(description).get(reasoner.synonyms().nameOf(object)))
+                .map(description ->
+                        copiesOf(description).get(reasoner.synonyms().nameOf(object)))
                 .filter(copy -> !ruleTerms.contains(object.getURI())
                         && !reasoner.ontologyFacts().isRestrictedTo(object))
                 .map(copy -> Triple.create(fact.getSubject(), fact.getPredicate(), copy))
@@ -70,7 +71,8 @@ final class RepeatedFacts {
         for (Node original : reasoner.synonyms().spellingsOf(name)) {
             reasoner.ontologyFacts()
                     .find(original, Node.ANY)
-                    .forEach(fact -> triples.add(redirect(Triple.create(owned, fact.getPredicate(), fact.getObject()))));
+                    .forEach(
+                            fact -> triples.add(redirect(Triple.create(owned, fact.getPredicate(), fact.getObject()))));
             // A selector sees the original name anyway, and RDFS concludes nothing about an object.
             if (!reasoner.reasoning().isRdfs()) {
                 for (Triple fact : reasoner.ontologyFacts().find(Node.ANY, original)) {

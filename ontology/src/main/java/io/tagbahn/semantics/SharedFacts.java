@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-import java.util.stream.Stream;
 import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.view.Synonyms;
 import java.util.ArrayList;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.jena.graph.Node;
 
 /** The statements that no description owns, by the name of their subject. Any host may have made them. Immutable. */
@@ -71,9 +71,10 @@ final class SharedFacts {
     }
 
     /** Like {@link #readAbout}, with some of the other statements. */
-List<String> about(Node resource) {
-return Stream.concat(readAbout(resource).stream(), unread.getOrDefault(resource, List.of()).stream()).toList();
-}
+    List<String> about(Node resource) {
+        return Stream.concat(readAbout(resource).stream(), unread.getOrDefault(resource, List.of()).stream())
+                .toList();
+    }
 
     /** Returns the statements that the reasoner reads, by resource. A resource with only other statements has none. */
     Map<Node, Set<String>> byResource(Collection<String> statements) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-import io.tagbahn.semantics.view.Versions;
-import io.tagbahn.semantics.view.Synonyms;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Statement;
@@ -12,6 +10,8 @@ import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.local.PersistentMap;
 import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.semantics.rules.RuleTerms;
+import io.tagbahn.semantics.view.Synonyms;
+import io.tagbahn.semantics.view.Versions;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -50,8 +50,8 @@ public final class TagReasoner {
     private final List<Ontology> ontologies;
     private final Closure stated;
     private final RuleTerms terms;
-private final RegistryHierarchy hierarchy;
-private final OntologyFacts ontologyFacts;
+    private final RegistryHierarchy hierarchy;
+    private final OntologyFacts ontologyFacts;
     private final PredicateSet queried;
     private final PredicateSet readsPredicate;
 
@@ -61,8 +61,8 @@ private final OntologyFacts ontologyFacts;
         this.ontologies = reasoning.documents(ontologies);
         this.stated = Closure.withDerived(this.ontologies, scope, Reasoning.Derivation.NONE);
         this.terms = reasoning.terms();
-this.hierarchy = new RegistryHierarchy(stated);
-this.ontologyFacts = new OntologyFacts(reasoning.included(this.ontologies), scope);
+        this.hierarchy = new RegistryHierarchy(stated);
+        this.ontologyFacts = new OntologyFacts(reasoning.included(this.ontologies), scope);
         this.queried = PredicateSet.NONE;
         this.readsPredicate = predicatesFor(queried);
     }
@@ -72,8 +72,8 @@ this.ontologyFacts = new OntologyFacts(reasoning.included(this.ontologies), scop
         this.ontologies = original.ontologies;
         this.stated = original.stated;
         this.terms = original.terms;
-this.hierarchy = original.hierarchy;
-this.ontologyFacts = original.ontologyFacts;
+        this.hierarchy = original.hierarchy;
+        this.ontologyFacts = original.ontologyFacts;
         this.queried = queried;
         this.readsPredicate = predicatesFor(queried);
     }
@@ -137,23 +137,37 @@ this.ontologyFacts = original.ontologyFacts;
     }
 
     /** @param parts the statements of each description about its named parts */
-    Conclusions conclude(Collection<String> facts, PersistentMap<String, List<String>> parts, boolean withGraph, MemoryBudget memory) {
+    Conclusions conclude(
+            Collection<String> facts,
+            PersistentMap<String, List<String>> parts,
+            boolean withGraph,
+            MemoryBudget memory) {
         // A model's graph compares literals by value, so a query's 0.40 matches a tag's canonical 0.4.
-        Optional<Graph> entailed = withGraph ? Optional.of(ModelFactory.createDefaultModel().getGraph()) : Optional.empty();
+        Optional<Graph> entailed =
+                withGraph ? Optional.of(ModelFactory.createDefaultModel().getGraph()) : Optional.empty();
         OwnStatements own = new OwnStatements(sharedAmong(facts), parts);
         FactInput input = new FactInput(facts, this, own);
-Reasoning.WholeRun run = run(input, facts.size(), memory, entailed.map(graph -> graph::add));
+        Reasoning.WholeRun run = run(input, facts.size(), memory, entailed.map(graph -> graph::add));
         Reasoning.Derivation derived = run.derivation();
         Closure closure = compile(
                 derived, input.types(), new TagFacts(input.accepted(), PersistentMap.empty(), input.incomplete()));
         PersistentMap<String, String> descriptions = PersistentMap.setOf(input.descriptions());
-return new Conclusions(closure, descriptions,
+        return new Conclusions(
+                closure,
+                descriptions,
                 input.illTyped(),
                 input.incomplete(),
                 derived.diagnostics(),
-                entailed.map(run.inference().view()).map(graph -> new FactGraph(
-                        new FactGraph.Contents(graph, descriptions, new Versions(synonyms()).with(List.of(), input.descriptions(), graph), own),
-                        closure, this, run.facts())));
+                entailed.map(run.inference().view())
+                        .map(graph -> new FactGraph(
+                                new FactGraph.Contents(
+                                        graph,
+                                        descriptions,
+                                        new Versions(synonyms()).with(List.of(), input.descriptions(), graph),
+                                        own),
+                                closure,
+                                this,
+                                run.facts())));
     }
 
     Reasoning.WholeRun run(FactInput input, int facts, MemoryBudget memory, Optional<Consumer<Triple>> entailed) {
@@ -193,7 +207,7 @@ return new Conclusions(closure, descriptions,
         return ontologies.stream().anyMatch(ontology -> ontology.graph().contains(triple));
     }
 
-Reasoning reasoning() {
+    Reasoning reasoning() {
         return reasoning;
     }
 

@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-import io.tagbahn.semantics.view.SchemaOrg;
-import io.tagbahn.semantics.view.Synonyms;
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.local.DescriptionGraph;
+import io.tagbahn.semantics.view.SchemaOrg;
+import io.tagbahn.semantics.view.Synonyms;
 import io.tagbahn.text.TermWarnings;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +18,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.jena.atlas.iterator.Iter;
 import org.apache.jena.graph.Graph;
@@ -61,7 +59,7 @@ final class TermChecks {
     /** This check scans all instances of a class, so its results are kept for the terms that the graph has. */
     private final Map<Node, Boolean> classesLackingInstances = new ConcurrentHashMap<>();
 
-/** Built on first use. No lock is needed, because all threads build equal ones. */
+    /** Built on first use. No lock is needed, because all threads build equal ones. */
     private volatile @Nullable TermSuggester suggester;
 
     TermChecks(Graph graph, Closure closure, TagReasoner reasoner) {
@@ -69,7 +67,8 @@ final class TermChecks {
         this.closure = closure;
         this.ruleTerms = reasoner.reasoning().ruleTerms();
         this.synonyms = reasoner.synonyms();
-        this.equivalences = reasoner.reasoning().isRdfs() ? Optional.empty() : Optional.of(new IgnoredEquivalences(graph, closure));
+        this.equivalences =
+                reasoner.reasoning().isRdfs() ? Optional.empty() : Optional.of(new IgnoredEquivalences(graph, closure));
     }
 
     void inherit(TermChecks earlier, List<Triple> added) {
@@ -98,14 +97,18 @@ final class TermChecks {
         Predicate<String> isInFacts = term -> inFacts.computeIfAbsent(term, factTerms::contains);
         Set<String> terms = selector.terms();
         for (String term : terms) {
-            equivalences.flatMap(any -> underOtherScheme(term)).filter(other -> !terms.contains(other) && (isInFacts.test(other) || isUsed(other)))
+            equivalences
+                    .flatMap(any -> underOtherScheme(term))
+                    .filter(other -> !terms.contains(other) && (isInFacts.test(other) || isUsed(other)))
                     .ifPresent(
                             other -> diagnostics.add(
                                     Diagnostic.about(
                                             term,
                                             "does not match the facts that use <" + other
                                                     + ">; use one scheme for schema.org everywhere (its JSON-LD context gives http), or ask for both terms")));
-            if (synonyms.spellingsOf(Vocabulary.node(term)).stream().map(Node::getURI).noneMatch(isInFacts.or(this::knows))) {
+            if (synonyms.spellingsOf(Vocabulary.node(term)).stream()
+                    .map(Node::getURI)
+                    .noneMatch(isInFacts.or(this::knows))) {
                 unknownTerms.put(term, unknown(term, factTerms, isInFacts));
             } else if (closure.defines(term) && !Vocabulary.isReserved(term)) {
                 closure.concepts()
@@ -114,26 +117,32 @@ final class TermChecks {
             }
         }
         List<Node> classes = selector.query().classes(values);
-        equivalences.ifPresent(ignored -> classes.forEach(type -> ignored.warning(type, terms).ifPresent(diagnostics::add)));
-classes.stream()
+        equivalences.ifPresent(
+                ignored -> classes.forEach(type -> ignored.warning(type, terms).ifPresent(diagnostics::add)));
+        classes.stream()
                 .filter(type -> isObject(type)
                         && classesLackingInstances.computeIfAbsent(type, this::lacksInstancesOfSubclasses))
                 .forEach(type -> diagnostics.add(Diagnostic.about(
                         type.getURI(),
                         "has subclasses whose instances the query misses; add @include <RDFS>. to the rules")));
         if (!knowsHosts) {
-            diagnostics.add(Diagnostic.hint("the query reads more than " + DisputeFinder.STATEMENTS_MAX
-                    + " plain statements on which hosts can disagree, so some count for all hosts; register descriptions instead"));
+            diagnostics.add(
+                    Diagnostic.hint(
+                            "the query reads more than " + DisputeFinder.STATEMENTS_MAX
+                                    + " plain statements on which hosts can disagree, so some count for all hosts; register descriptions instead"));
         }
-return new Findings(diagnostics, unknownTerms, inFacts);
+        return new Findings(diagnostics, unknownTerms, inFacts);
     }
 
     /** Schema.org publishes its terms with both schemes, which RDF treats as different IRIs. */
     private static Optional<String> underOtherScheme(String iri) {
-        return SchemaOrg.spellingsOf(Vocabulary.node(iri)).stream().map(Node::getURI).filter(other -> !other.equals(iri)).findFirst();
-}
+        return SchemaOrg.spellingsOf(Vocabulary.node(iri)).stream()
+                .map(Node::getURI)
+                .filter(other -> !other.equals(iri))
+                .findFirst();
+    }
 
-/** A term that an ontology merely defines does not count. */
+    /** A term that an ontology merely defines does not count. */
     private boolean isUsed(String iri) {
         Node term = Vocabulary.node(iri);
         return !closure.defines(iri) && (graph.contains(Node.ANY, term, Node.ANY) || isObject(term));

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-import io.tagbahn.semantics.description.Facts;
-import io.tagbahn.semantics.local.PersistentMap;
-import io.tagbahn.semantics.view.Versions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.local.DescriptionGraph;
+import io.tagbahn.semantics.local.PersistentMap;
 import io.tagbahn.semantics.local.TransitiveGraph;
 import io.tagbahn.semantics.sparql.Budget;
+import io.tagbahn.semantics.view.Versions;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -148,7 +148,11 @@ final class ClosureBudgetTest {
     private static FactGraph factGraph(Graph graph) {
         TagReasoner reasoner = new TagReasoner(Reasoning.rdfs(), List.of(), OntologyScope.EVERYTHING);
         OwnStatements none = new OwnStatements(reasoner.sharedAmong(List.of()), PersistentMap.empty());
-        return new FactGraph(new FactGraph.Contents(graph, PersistentMap.empty(), new Versions(reasoner.synonyms()), none), Closure.empty(), reasoner, 0);
+        return new FactGraph(
+                new FactGraph.Contents(graph, PersistentMap.empty(), new Versions(reasoner.synonyms()), none),
+                Closure.empty(),
+                reasoner,
+                0);
     }
 
     private Budget budget() {

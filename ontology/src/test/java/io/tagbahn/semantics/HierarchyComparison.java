@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-import org.apache.jena.graph.NodeFactory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tagbahn.model.InvalidArgument;
@@ -23,6 +22,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
+import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.rdf.model.ModelFactory;
 import org.apache.jena.reasoner.rulesys.GenericRuleReasoner;
 import org.apache.jena.reasoner.rulesys.RDFSRuleReasoner;
@@ -172,15 +172,17 @@ public final class HierarchyComparison {
                     .filter(TagReasoner::isFact)
                     .collect(Collectors.toMap(Tag::spelling, tag -> true));
             // A selector sees each provider under its original name.
-            facts.keySet().forEach(fact -> RDFParser.fromString(fact.replaceAll("~d[0-9a-f-]+", "") + " .", Lang.TURTLE).parse(stated));
-versions.add(incremental
+            facts.keySet()
+                    .forEach(fact -> RDFParser.fromString(fact.replaceAll("~d[0-9a-f-]+", "") + " .", Lang.TURTLE)
+                            .parse(stated));
+            versions.add(incremental
                     .conclude(reasoner, true, facts, kept -> MemoryBudget.UNLIMITED)
                     .graph()
                     .orElseThrow());
         }
         incremental.close();
         Graph expected = inferWithJena(stated, rules);
-expected.remove(Node.ANY, NodeFactory.createURI("http://www.w3.org/ns/prov#specializationOf"), Node.ANY);
+        expected.remove(Node.ANY, NodeFactory.createURI("http://www.w3.org/ns/prov#specializationOf"), Node.ANY);
         List<String> differences = new ArrayList<>();
         for (String pattern : PATTERNS) {
             // Each row becomes an IRI, which also has the number of times that the row occurs.

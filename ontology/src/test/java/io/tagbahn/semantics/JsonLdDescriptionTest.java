@@ -78,9 +78,13 @@ final class JsonLdDescriptionTest {
     }
 
     @Test
-    void selectorUnderOwlLearnsOfFactsUnderTheOtherScheme() { FactGraph facts = TestFacts.graphOf(Reasoning.owl(), List.of(), List.of(
-                ":acme a :payment ; <http://schema.org/price> 1 ; <http://schema.org/name> 'Acme' .",
-                ":giro a :payment ; <https://schema.org/price> 2 ."));
+    void selectorUnderOwlLearnsOfFactsUnderTheOtherScheme() {
+        FactGraph facts = TestFacts.graphOf(
+                Reasoning.owl(),
+                List.of(),
+                List.of(
+                        ":acme a :payment ; <http://schema.org/price> 1 ; <http://schema.org/name> 'Acme' .",
+                        ":giro a :payment ; <https://schema.org/price> 2 ."));
 
         assertThat(warnings(facts, "<http://schema.org/price>"))
                 .singleElement()

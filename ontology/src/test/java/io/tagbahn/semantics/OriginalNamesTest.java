@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.Collectors;
 import org.apache.jena.rdf.model.Model;
 import org.apache.jena.vocabulary.RDF;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,8 @@ class OriginalNamesTest {
 
     private static final String NS = "https://shop.example/ns#";
     private static final String SHOP = "@prefix : <" + NS + "> . ";
-    private static final Ontology OPERATIONS = TestOntologies.turtle(SHOP + ":acme :suspended true . :audit :blocks :acme .");
+    private static final Ontology OPERATIONS =
+            TestOntologies.turtle(SHOP + ":acme :suspended true . :audit :blocks :acme .");
     private static final List<String> VERSIONS = List.of(
             ":acme a :payment ; :fee 1 ; :version 1 .",
             ":acme a :payment ; :fee 3 ; :version 2 .",
@@ -27,6 +29,14 @@ class OriginalNamesTest {
 
     private static Description describe(String turtle) {
         return Description.read("provider.ttl", (SHOP + turtle).getBytes(UTF_8));
+    }
+
+    /** Leaves out the terms that only an ontology describes, which select no host here. */
+    private static String described(Providers providers) {
+        return providers.iris().stream()
+                .filter(iri -> iri.contains("~"))
+                .map(iri -> iri.replaceAll("^[^#]*#|~.*", ""))
+                .collect(Collectors.joining(" "));
     }
 
     @ParameterizedTest
@@ -55,7 +65,7 @@ class OriginalNamesTest {
 
             Providers providers = select(graph, "{ ?provider a :payment ; :fee ?fee . " + pattern + " } ORDER BY ?fee");
 
-            assertThat(String.join(" ", names(providers))).isEqualTo(expected);
+            assertThat(described(providers)).isEqualTo(expected);
             assertThat(providers.diagnostics()).isEmpty();
         }
     }
@@ -67,7 +77,9 @@ class OriginalNamesTest {
                   FILTER NOT EXISTS { [] prov:specializationOf ?name ; :version ?other FILTER (?other > ?own) } }""");
 
         assertThat(newest.iris())
-                .containsExactly(describe(VERSIONS.get(1)).provider().value(), describe(VERSIONS.get(2)).provider().value());
+                .containsExactly(
+                        describe(VERSIONS.get(1)).provider().value(),
+                        describe(VERSIONS.get(2)).provider().value());
     }
 
     @ParameterizedTest
@@ -76,9 +88,12 @@ class OriginalNamesTest {
         String generated = describe(VERSIONS.get(version)).provider().value();
 
         Providers found = select(
-                TestFacts.graphOf(VERSIONS), "{ ?provider a :payment FILTER (?provider " + operator + " <" + generated + ">) }");
+                TestFacts.graphOf(VERSIONS),
+                "{ ?provider a :payment FILTER (?provider " + operator + " <" + generated + ">) }");
 
-        assertThat(found.iris()).hasSize(operator.equals("=") ? 1 : 2).allMatch(iri -> iri.equals(generated) == operator.equals("="));
+        assertThat(found.iris())
+                .hasSize(operator.equals("=") ? 1 : 2)
+                .allMatch(iri -> iri.equals(generated) == operator.equals("="));
     }
 
     @ParameterizedTest
@@ -89,12 +104,15 @@ class OriginalNamesTest {
                 "(?p <http://www.w3.org/ns/prov#specializationOf> ?name) (:audit :blocks ?name)"
             })
     void rulesSeeWhatAnOntologySaysAboutEachVersion(String condition) {
-        List<Description> providers = VERSIONS.stream().map(OriginalNamesTest::describe).toList();
-        Model model = Reasoning.rules("shop.rules", (SHOP + "\n[" + condition + " -> (?p rdf:type :barred)]").getBytes(UTF_8))
+        List<Description> providers =
+                VERSIONS.stream().map(OriginalNamesTest::describe).toList();
+        Model model = Reasoning.rules(
+                        "shop.rules", (SHOP + "\n[" + condition + " -> (?p rdf:type :barred)]").getBytes(UTF_8))
                 .infer(List.of(OPERATIONS), providers);
 
         assertThat(providers)
-                .map(each -> model.getResource(each.provider().value()).hasProperty(RDF.type, model.getResource(NS + "barred")))
+                .map(each -> model.getResource(each.provider().value())
+                        .hasProperty(RDF.type, model.getResource(NS + "barred")))
                 .containsExactly(true, true, false);
     }
 
@@ -125,15 +143,18 @@ class OriginalNamesTest {
                 :EUR a owl:Class ; :zone :EU . :EURO a owl:Class ; owl:equivalentClass :EUR ; owl:deprecated true .
                 <https://schema.org/Store> rdfs:subClassOf <https://schema.org/Thing> .
                 """);
-        FactGraph graph = TestFacts.graphOf(Reasoning.rdfs(), List.of(shop), List.of(
-                ":acme a :payment ; :fee 1 ; :currency :EUR ; <http://schema.org/name> 'A' .",
-                ":giro a :invoice ; :price 2 ; :currency :EURO ; <https://schema.org/name> 'G' .",
-                ":dove a :post, <http://schema.org/Store> ; :currency :USD ; :partOf :group ."));
+        FactGraph graph = TestFacts.graphOf(
+                Reasoning.rdfs(),
+                List.of(shop),
+                List.of(
+                        ":acme a :payment ; :fee 1 ; :currency :EUR ; <http://schema.org/name> 'A' .",
+                        ":giro a :invoice ; :price 2 ; :currency :EURO ; <https://schema.org/name> 'G' .",
+                        ":dove a :post, <http://schema.org/Store> ; :currency :USD ; :partOf :group ."));
 
         Providers providers = select(
                 graph, "{" + pattern.replace("owl:", "<" + Vocabulary.OWL).replace("deprecated", "deprecated>") + "}");
 
-        assertThat(String.join(" ", names(providers))).isEqualTo(expected == null ? "" : expected);
+        assertThat(described(providers)).isEqualTo(expected == null ? "" : expected);
     }
 
     @ParameterizedTest
@@ -148,6 +169,7 @@ class OriginalNamesTest {
                 ":acme a :payment ; :from '2030-01-31'^^<http://schema.org/Date> .",
                 ":giro a :payment ; :from '2031-01-31'^^<http://schema.org/Date> ."));
 
-        assertThat(names(select(graph, "{ ?provider :from ?from FILTER (" + filter + ") }"))).containsExactly("acme");
+        assertThat(names(select(graph, "{ ?provider :from ?from FILTER (" + filter + ") }")))
+                .containsExactly("acme");
     }
 }

@@ -31,6 +31,7 @@ import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
+import org.apache.jena.graph.Graph;
 import org.apache.jena.rdf.model.Model;
 import org.apache.jena.rdf.model.ModelFactory;
 import org.apache.jena.reasoner.Reasoner;
@@ -69,7 +70,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Providers are deployed, redescribed, drained and removed on five nodes with two replicas, while nodes crash. The reference
- * is bare Jena on the ontology and one host's description, and bare ARQ on all running descriptions for a query with a limit.
+ * is bare Jena on the ontology and one host's description, and the {@link SelectorOracle} on all running descriptions for a query with a limit.
  * Random hosts of that query also refuse their calls, which must then follow ARQ's order.
  * Run other seeds with {@code -Ddescriptions.seed=N}.
  */
@@ -213,18 +214,18 @@ class DescriptionAgreementTest {
             selections.add(new Selection(
                     "seed " + seed + ", " + selector,
                     data -> selectWithArq(where, bare, data).contains(NS + "acme"),
-                    where.contains("LIMIT") ? Optional.of(() -> selectAmongAll(where, bare)) : Optional.empty(),
+                    where.contains("LIMIT") ? Optional.of(() -> cheapest(2)) : Optional.empty(),
                     Caller.of(copy, selector, config),
                     () -> index.select(selector)));
             if (where.equals(CHEAPEST)) {
-                failoverChecks.add(() -> checkFailover(seed, copy, selector, bare));
+                failoverChecks.add(() -> checkFailover(seed, copy, selector));
             }
         }
     }
 
     /** A call must end at the best provider that has a working host, and fail only if neither a selected one nor a backup has any. */
-    private void checkFailover(long seed, SemanticCopy copy, SparqlSelector selector, Reasoner bare) {
-        List<Integer> ranked = selectAmongAll(CHEAPEST.replace("LIMIT 2", "LIMIT 12"), bare);
+    private void checkFailover(long seed, SemanticCopy copy, SparqlSelector selector) {
+        List<Integer> ranked = cheapest(12);
         List<String> versions =
                 ranked.stream().map(descriptions::get).distinct().toList();
         ToIntFunction<Integer> tierOf = port -> Math.max(1, versions.indexOf(descriptions.get(port)));
@@ -274,16 +275,26 @@ class DescriptionAgreementTest {
         }
     }
 
-    /** Gives each version of the provider a name of its own, and returns the ports of the selected ones . */
-    private List<Integer> selectAmongAll(String where, Reasoner bare) {
-        List<String> versions = descriptions.values().stream().distinct().toList();
-        Model data = withShop(versions.stream()
-                .map(turtle -> turtle.replace(":acme", ":" + versions.indexOf(turtle)))
-                .collect(Collectors.joining("\n")));
-        return selectWithArq(where, bare, data).stream()
-                .map(provider -> versions.get(Integer.parseInt(provider.substring(NS.length()))))
-                .flatMap(turtle -> descriptions.keySet().stream().filter(port -> turtle.equals(descriptions.get(port))))
+    /** Returns the ports of the versions that {@link #CHEAPEST} ranks first. */
+    private List<Integer> cheapest(int versions) {
+        List<SelectorOracle.Host> hosts = descriptions.entrySet().stream()
+                .map(host -> new SelectorOracle.Host(
+                        host.getKey(), "acme", /* hasDescription= */ true, graphOf(utf8(host.getValue()))))
                 .toList();
+        Map<Integer, Double> fees = new SelectorOracle(graphOf(SHOP.document()))
+                .judge(hosts)
+                .fees(CHEAPEST.substring(0, CHEAPEST.indexOf("ORDER BY")).replace("?days", Integer.toString(DAYS)));
+        return fees.values().stream()
+                .distinct()
+                .sorted()
+                .limit(versions)
+                .flatMap(fee ->
+                        fees.keySet().stream().filter(port -> fees.get(port).equals(fee)))
+                .toList();
+    }
+
+    private static Graph graphOf(byte[] turtle) {
+        return SelectorOracle.parse(new String(turtle, StandardCharsets.UTF_8));
     }
 
     private static Model withShop(String turtle) {
@@ -375,15 +386,17 @@ class DescriptionAgreementTest {
         assertThat(selections).allMatch(selection -> selection.qualifying().contains(CHANGING_PORT));
     }
 
-    /** All hosts are versions of one provider, and some are replicas of each other. Only replicas have the same fee. */
+    /** All hosts are versions of one provider, and some are replicas of each other. Only replicas have the same fee. Some name their offer. */
     private String randomDescription() {
-        String turtle = ":acme a %s ; :settlementDays %s ; :offers [ a :offer ; :currency %s %s ; :fee FEE ] %s ."
-                .formatted(
-                        oneOf(":card", ":payment", ":checkout ; :needs [ a :card ]"),
-                        oneOf("1", "1", "5"),
-                        oneOf(":EUR", ":USD"),
-                        oneOf("", "", "; :surcharge 1"),
-                        oneOf("", "", "; :suspended true"));
+        String turtle =
+                ":acme a %s ; :settlementDays %s %s ; :offers OFFER . OFFER a :offer ; :currency %s %s ; :fee FEE ."
+                        .formatted(
+                                oneOf(":card", ":payment", ":checkout ; :needs [ a :card ]"),
+                                oneOf("1", "1", "5"),
+                                oneOf("", "", "; :suspended true"),
+                                oneOf(":EUR", ":USD"),
+                                oneOf("", "", "; :surcharge 1"))
+                        .replace("OFFER", oneOf("_:offer", ":standard-offer"));
         return turtle.replace("FEE", Integer.toString(turtle.hashCode()));
     }
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import org.apache.jena.query.QueryFactory;
-import org.apache.jena.query.Query;
 import java.math.BigDecimal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,6 +21,8 @@ import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.query.ARQ;
+import org.apache.jena.query.Query;
+import org.apache.jena.query.QueryFactory;
 import org.apache.jena.rdf.model.Model;
 import org.apache.jena.rdf.model.ModelFactory;
 import org.apache.jena.rdf.model.RDFList;
@@ -45,7 +45,7 @@ public final class SelectorOracle {
     private static final Node TYPE = RDF.Nodes.type;
 
     /** @param provider the name of its provider in the shop's namespace */
-public record Host(int port, String provider, boolean hasDescription, Graph statements) {}
+    public record Host(int port, String provider, boolean hasDescription, Graph statements) {}
 
     private final Graph ontologies;
     private final Map<Node, Set<Node>> broader = new HashMap<>();
@@ -53,7 +53,8 @@ public record Host(int port, String provider, boolean hasDescription, Graph stat
 
     public SelectorOracle(Graph ontologies) {
         this.ontologies = ontologies;
-        this.inverses = ontologies.find(Node.ANY, OWL.inverseOf.asNode(), Node.ANY).toList();
+        this.inverses =
+                ontologies.find(Node.ANY, OWL.inverseOf.asNode(), Node.ANY).toList();
         Model model = ModelFactory.createModelForGraph(ontologies);
         model.listStatements().forEach(axiom -> {
             Node subject = axiom.getSubject().asNode();
@@ -108,7 +109,10 @@ public record Host(int port, String provider, boolean hasDescription, Graph stat
     private Graph graphFor(Host host, Collection<Host> all) {
         List<Triple> stated = new ArrayList<>(ontologies.find().toList());
         stated.addAll(host.statements().find().toList());
-        Set<Node> own = host.statements().find().mapWith(fact -> nameOf(fact.getSubject())).toSet();
+        Set<Node> own = host.statements()
+                .find()
+                .mapWith(fact -> nameOf(fact.getSubject()))
+                .toSet();
         all.forEach(other -> other.statements()
                 .find()
                 .filterDrop(fact -> own.contains(nameOf(fact.getSubject())))
@@ -162,7 +166,8 @@ public record Host(int port, String provider, boolean hasDescription, Graph stat
          */
         public Map<Integer, Double> fees(String where) {
             Query query = QueryFactory.create("PREFIX : <" + TestShop.NS + "> SELECT * "
-                    + TERM.matcher(where).replaceAll(term -> Matcher.quoteReplacement("<" + rename(term.group()) + ">")));
+                    + TERM.matcher(where)
+                            .replaceAll(term -> Matcher.quoteReplacement("<" + rename(term.group()) + ">")));
             Map<Integer, Double> fees = new TreeMap<>();
             graphs.forEach((host, graph) -> {
                 Node provider = rename(":" + host.provider());
@@ -188,7 +193,7 @@ public record Host(int port, String provider, boolean hasDescription, Graph stat
 
     private static double valueOf(Optional<Node> fee) {
         return fee.map(Node::getLiteralLexicalForm)
-                .filter(text -> text.matches("[0-9]+(\\.[0-9]+)?"))
+                .filter(text -> text.matches("-?[0-9]+(\\.[0-9]+)?"))
                 .map(text -> new BigDecimal(text).doubleValue())
                 .orElse(Double.POSITIVE_INFINITY);
     }

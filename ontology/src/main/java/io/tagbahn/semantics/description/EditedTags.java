@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Checks the tags of a description against the digest in their IRIs.
@@ -39,6 +38,11 @@ public final class EditedTags {
                 statements.add(statement);
             }
         }
-        return first != null && statements.size() >= first.statements() && !NamedParts.areWhole(first.description(), statements.stream().map(Statement::spelling).toList(), List.of());
+        return first != null
+                && statements.size() >= first.statements()
+                && !NamedParts.areWhole(
+                        first.description(),
+                        statements.stream().map(Statement::spelling).toList(),
+                        List.of());
     }
 }

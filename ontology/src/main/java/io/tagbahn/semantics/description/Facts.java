@@ -40,6 +40,9 @@ public final class Facts {
     static final Iri FIRST = new Iri(RDF + "first");
     static final Iri REST = new Iri(RDF + "rest");
 
+    private static final String SCHEMA_ORG_HTTP = "http://schema.org/";
+    private static final String SCHEMA_ORG_HTTPS = "https://schema.org/";
+
     private static final List<String> SCHEMA_NAMESPACES = List.of(RDF, RDFS, OWL, XSD, SKOS);
 
     /** The standard properties and classes that say nothing about the schema. */
@@ -99,6 +102,16 @@ public final class Facts {
     /** Returns whether a term is one in which the OWL rules, ours or Jena's, keep what they know about the schema. */
     public static boolean isAuxiliary(String iri) {
         return iri.startsWith("urn:tagbahn:reasoning:") || iri.startsWith("urn:x-hp-");
+    }
+
+    public static boolean isOfSchemaOrg(String iri) {
+        return iri.startsWith(SCHEMA_ORG_HTTP) || iri.startsWith(SCHEMA_ORG_HTTPS);
+    }
+
+    /** Returns a term of schema.org with {@code http} and with {@code https}. It publishes both, which RDF treats as different IRIs. */
+    public static List<String> withBothSchemes(String ofSchemaOrg) {
+        String rest = ofSchemaOrg.substring(ofSchemaOrg.indexOf(':'));
+        return List.of("http" + rest, "https" + rest);
     }
 
     /** Returns the IRIs of a statement, without those that the encoding of a description has added. */

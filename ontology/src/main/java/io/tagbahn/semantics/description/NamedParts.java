@@ -50,7 +50,7 @@ public final class NamedParts {
     }
 
     /** Returns the object of a statement, if it is an IRI. */
-public static Optional<String> objectOf(String fact) {
+    public static Optional<String> objectOf(String fact) {
         int predicateEnd = fact.indexOf('>', fact.indexOf('>') + 1);
         return fact.startsWith("> <", predicateEnd)
                 ? Optional.of(fact.substring(predicateEnd + "> <".length(), fact.length() - 1))

@@ -53,10 +53,11 @@ public record OwnedIri(String description, int statements, String node) {
 
     /** Returns an IRI for some of a provider's hosts, which has the same original as the provider. */
     public static String ofGroup(String provider, String identity) {
-        return ofProvider(parse(provider).map(OwnedIri::originalProvider).orElse(provider), BlankNodeOrder.digest(identity), 1);
+        return ofProvider(
+                parse(provider).map(OwnedIri::originalProvider).orElse(provider), BlankNodeOrder.digest(identity), 1);
     }
 
-/** Returns the stand-in for a provider's relative IRI. */
+    /** Returns the stand-in for a provider's relative IRI. */
     static String unnamed(String reference) {
         return reference.isEmpty() ? UNNAMED : UNNAMED + relativeNode(reference);
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.local;
 
-import org.jspecify.annotations.Nullable;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.semantics.description.NamedParts;
 import java.util.Collection;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Knows which of the shared statements belong to each description. Unless hosts disagree, the description's digest confirms the
@@ -27,7 +27,7 @@ public final class Attribution {
 
     private final FactGroups facts;
     private final Consumer<String> listener;
-    
+
     /** Null after a change, until it is needed. */
     private @Nullable NamedParts shared;
 
@@ -85,7 +85,7 @@ public final class Attribution {
             List<String> connected = connectedTo(description);
             Set<String> known = readAmong.get(description);
             if (connected.size() <= GUESSED_MAX && NamedParts.areWhole(description, owned, connected)) {
-confirm(description, connected);
+                confirm(description, connected);
             } else if (known == null || (connected.size() <= GUESSED_MAX && !known.containsAll(connected))) {
                 owned.stream().filter(NamedParts::isType).findFirst().ifPresent(tag -> wanted.put(description, tag));
                 if (known == null && wanted.containsKey(description) && withheld.add(description)) {
@@ -113,7 +113,7 @@ confirm(description, connected);
                 } else {
                     // The host has further plain tags, or the token may not read all.
                     readAmong.put(description, Set.copyOf(connectedTo(description)));
-put(description, connected);
+                    put(description, connected);
                 }
             }
         }
@@ -150,7 +150,9 @@ put(description, connected);
     /** Returns a tag of each description that is withheld. */
     public List<String> awaitedTags() {
         return withheld.stream()
-                .flatMap(description -> facts.of(description).stream().filter(NamedParts::isType).limit(1))
+                .flatMap(description -> facts.of(description).stream()
+                        .filter(NamedParts::isType)
+                        .limit(1))
                 .toList();
     }
 

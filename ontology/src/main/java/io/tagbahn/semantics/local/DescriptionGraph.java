@@ -64,9 +64,9 @@ public final class DescriptionGraph extends GraphBase implements TripleCounts {
 
     /** Replaces the shared triples of a graph with a view of them. A graph without descriptions has only shared triples. */
     static Graph mapShared(Graph graph, UnaryOperator<Graph> view) {
-if (graph instanceof GraphView renamed) {
-return renamed.over(mapShared(renamed.base(), view));
-}
+        if (graph instanceof GraphView renamed) {
+            return renamed.over(mapShared(renamed.base(), view));
+        }
         return graph instanceof DescriptionGraph described
                 ? new DescriptionGraph(
                         view.apply(described.shared),

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.local;
 
-import java.util.function.Predicate;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.description.WholeDescriptions;
@@ -17,6 +16,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.jena.graph.Node;
 
 /**
@@ -109,15 +109,16 @@ public final class FactGroups {
     }
 
     public Set<String> shared() {
-return Collections.unmodifiableSet(shared);
-}
+        return Collections.unmodifiableSet(shared);
+    }
 
-/** Returns all facts, except those of some descriptions. */
-public List<String> without(Predicate<String> isLeftOut) {
+    /** Returns all facts, except those of some descriptions. */
+    public List<String> without(Predicate<String> isLeftOut) {
         List<String> all = new ArrayList<>(shared);
         // Nearly sorted, which spares a run most comparisons.
-        new TreeMap<>(described).forEach((description, owned) -> all.addAll(isLeftOut.test(description) ? List.of() : owned));
-return all;
+        new TreeMap<>(described)
+                .forEach((description, owned) -> all.addAll(isLeftOut.test(description) ? List.of() : owned));
+        return all;
     }
 
     public boolean hasDescriptions() {

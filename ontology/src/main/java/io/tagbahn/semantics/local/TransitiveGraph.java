@@ -63,9 +63,9 @@ public final class TransitiveGraph extends GraphBase {
 
     /** Returns whether a graph follows the edges of a predicate when it is asked. */
     public static boolean isTransitive(Graph graph, Node predicate) {
-if (graph instanceof GraphView renamed) {
-return isTransitive(renamed.base(), predicate);
-}
+        if (graph instanceof GraphView renamed) {
+            return isTransitive(renamed.base(), predicate);
+        }
         Graph shared = graph instanceof DescriptionGraph described ? described.shared() : graph;
         return shared instanceof TransitiveGraph view && view.follows(predicate);
     }

@@ -37,13 +37,19 @@ final class JudgedRows {
 
     /** The common view cannot list its providers, so the test follows the patterns that bind one. */
     static Op inCommonView(Op operation) {
-        return restrict(operation, leaf -> leaf instanceof OpBGP block ? withTest(block, block.getPattern().size()) : leaf);
+        return restrict(
+                operation,
+                leaf -> leaf instanceof OpBGP block
+                        ? withTest(block, block.getPattern().size())
+                        : leaf);
     }
 
     static Op inHostView(Op operation) {
         return restrict(
                 operation,
-                leaf -> leaf instanceof OpBGP block ? withTest(block, 0) : OpSequence.create(withTest(new OpBGP(), 0), leaf));
+                leaf -> leaf instanceof OpBGP block
+                        ? withTest(block, 0)
+                        : OpSequence.create(withTest(new OpBGP(), 0), leaf));
     }
 
     private static Op withTest(OpBGP block, int position) {

@@ -2,8 +2,10 @@
 package io.tagbahn.semantics.view;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.semantics.description.Facts;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.jena.datatypes.xsd.XSDDatatype;
 import org.apache.jena.graph.Node;
@@ -17,23 +19,23 @@ import org.apache.jena.graph.NodeFactory;
 @Internal
 public final class SchemaOrg {
 
-    private static final String HTTP = "http://schema.org/";
-    private static final String HTTPS = "https://schema.org/";
-    private static final Set<String> DATES = Set.of(HTTP + "Date", HTTP + "DateTime", HTTPS + "Date", HTTPS + "DateTime");
+    private static final Set<String> DATES = Stream.of("http://schema.org/Date", "http://schema.org/DateTime")
+            .flatMap(type -> Facts.withBothSchemes(type).stream())
+            .collect(Collectors.toSet());
 
     private SchemaOrg() {}
 
     /** Returns a term with both schemes, {@code http} first, or any other term alone. */
     public static List<Node> spellingsOf(Node term) {
-        if (!isTerm(term)) {
-            return List.of(term);
-        }
-        String name = term.getURI().substring(term.getURI().startsWith(HTTP) ? HTTP.length() : HTTPS.length());
-        return List.of(NodeFactory.createURI(HTTP + name), NodeFactory.createURI(HTTPS + name));
+        return isTerm(term)
+                ? Facts.withBothSchemes(term.getURI()).stream()
+                        .map(NodeFactory::createURI)
+                        .toList()
+                : List.of(term);
     }
 
     static boolean isTerm(Node term) {
-        return term.isURI() && (term.getURI().startsWith(HTTP) || term.getURI().startsWith(HTTPS));
+        return term.isURI() && Facts.isOfSchemaOrg(term.getURI());
     }
 
     /** Returns a date of schema.org as one that SPARQL can compare, and any other term as it is. */

@@ -46,7 +46,8 @@ public final class Synonyms {
     }
 
     boolean hasOthers(Node term) {
-        return term.isURI() && ((!groups.isEmpty() && groups.containsKey(term)) || (joinsSchemes && SchemaOrg.isTerm(term)));
+        return term.isURI()
+                && ((!groups.isEmpty() && groups.containsKey(term)) || (joinsSchemes && SchemaOrg.isTerm(term)));
     }
 
     public Map<Node, List<Node>> inverses() {

@@ -117,7 +117,8 @@ public final class ViewGraph extends GraphBase implements GraphView {
         if (inverses.isEmpty() || (predicate.isConcrete() && !inverses.containsKey(predicate))) {
             return new Search(subject, predicate, object);
         }
-        Iterator<Node> exchangeable = predicate.isConcrete() ? Iter.of(predicate) : inverses.keySet().iterator();
+        Iterator<Node> exchangeable =
+                predicate.isConcrete() ? Iter.of(predicate) : inverses.keySet().iterator();
         Iterator<Triple> exchanged = Iter.flatMap(exchangeable, name -> exchanged(subject, name, object));
         return new Search(subject, predicate, object).andThen(Iter.distinct(exchanged));
     }
@@ -255,7 +256,8 @@ public final class ViewGraph extends GraphBase implements GraphView {
             Node from = views.nameOf(triple.getSubject());
             Node link = synonyms.nameOf(triple.getPredicate());
             Node to = views.nameOf(triple.getObject());
-            boolean isLinkToOriginal = from.equals(to) && link.equals(VERSION_OF) && views.isVersion(triple.getSubject());
+            boolean isLinkToOriginal =
+                    from.equals(to) && link.equals(VERSION_OF) && views.isVersion(triple.getSubject());
             if (isLinkToOriginal && readThroughVersions.isEmpty()) {
                 return null;
             }

@@ -58,7 +58,9 @@ public final class Views {
         if (provider != null) {
             return provider.name();
         }
-        return isCopy(term) ? namesOfCopies.getOrDefault(term, term) : synonyms().nameOf(term);
+        return isCopy(term)
+                ? namesOfCopies.getOrDefault(term, term)
+                : synonyms().nameOf(term);
     }
 
     boolean isCopy(Node term) {

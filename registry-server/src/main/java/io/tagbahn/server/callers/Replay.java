@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.callers;
 
-import io.tagbahn.semantics.HostGroup;
 import io.tagbahn.model.Availability;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -13,6 +12,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
+import io.tagbahn.semantics.HostGroup;
 import io.tagbahn.semantics.SelectionReport;
 import io.tagbahn.semantics.TagIndex;
 import io.tagbahn.server.access.Permissions;
@@ -338,11 +338,12 @@ public final class Replay {
     private IntStream reported(View view, Principal lister, String entry) {
         IntStream groups = under(view, lister, HostGroup.Condition.tagIn(entry));
         return HostGroup.Condition.in(entry)
-                .map(condition -> groups.filter(group -> condition.isMetBy(visibleTags(group(group), view.closure(), lister))))
+                .map(condition ->
+                        groups.filter(group -> condition.isMetBy(visibleTags(group(group), view.closure(), lister))))
                 .orElse(groups);
     }
 
-/** A service hides the concept of the same name, even while none of its instances is available. */
+    /** A service hides the concept of the same name, even while none of its instances is available. */
     private IntStream serviceOrConcept(String name, View view, Principal principal) {
         BitSet service = setOf(get(byFoldedService, view.namespace(), name)
                 .filter(group -> isVisible(group(group), view.closure(), principal)));

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import java.util.Map;
 import io.tagbahn.model.Match;
 import io.tagbahn.semantics.HostGroup;
 import io.tagbahn.semantics.HostQuery;
@@ -11,6 +10,7 @@ import io.tagbahn.semantics.local.PersistentMap;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -38,7 +38,7 @@ record Consulted(NamespaceTags source, Providers providers, int tagsMax, Persist
         return tags;
     }
 
-private Matches matches(HostQuery query) {
+    private Matches matches(HostQuery query) {
         int count = (int) Math.min(Integer.MAX_VALUE, (long) tagsMax + SelectionReport.ENTRIES_MAX);
         return Matches.of(source.index().orElseThrow(), query, providers, count);
     }
@@ -48,7 +48,8 @@ private Matches matches(HostQuery query) {
         if (!providers.groups().isEmpty()) {
             for (Match match : matches(query).result().matches()) {
                 HostGroup group = providers.groups().get(match.distance() - 1);
-                entriesByTag.computeIfAbsent(match.tag(), first -> new ArrayList<>())
+                entriesByTag
+                        .computeIfAbsent(match.tag(), first -> new ArrayList<>())
                         .add(group == null ? match.tag() : group.condition().entryFor(match.tag()));
             }
         }

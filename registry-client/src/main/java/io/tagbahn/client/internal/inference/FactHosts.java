@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.model.DegradedReason;
-import io.tagbahn.model.Match;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.Match;
 import io.tagbahn.semantics.DisputableFacts;
 import io.tagbahn.semantics.Disputes;
 import io.tagbahn.semantics.FactGraph;
@@ -36,11 +35,15 @@ record FactHosts(Set<String> statements, Map<String, MatchResult> providers) {
         if (disputable.statements().isEmpty()) {
             return NONE;
         }
-        Collection<String> providers = graph.candidates(selector, tags.descriptions().values(), StatePublisher.CANDIDATES_MAX)
+        Collection<String> providers = graph.candidates(
+                        selector, tags.descriptions().values(), StatePublisher.CANDIDATES_MAX)
                 .orElseGet(() -> Set.copyOf(disputable.resources()));
         return new FactHosts(
                 disputable.statements(),
-                providers.stream().collect(Collectors.toMap(provider -> provider, provider -> tags.of(provider).tags())));
+                providers.stream()
+                        .collect(Collectors.toMap(
+                                provider -> provider,
+                                provider -> tags.of(provider).tags())));
     }
 
     boolean isEmpty() {
@@ -50,7 +53,9 @@ record FactHosts(Set<String> statements, Map<String, MatchResult> providers) {
     Stream<String> tags() {
         return Stream.concat(
                 statements.stream(),
-                providers.values().stream().flatMap(tags -> tags.matches().stream()).map(Match::tag));
+                providers.values().stream()
+                        .flatMap(tags -> tags.matches().stream())
+                        .map(Match::tag));
     }
 
     /**
@@ -58,19 +63,21 @@ record FactHosts(Set<String> statements, Map<String, MatchResult> providers) {
      *
      * @param hostsOf returns empty if the registry has not responded
      */
-    static Disputes disputes(Collection<FactHosts> all, FactGraph graph, Function<String, Optional<List<Instance>>> hostsOf) {
+    static Disputes disputes(
+            Collection<FactHosts> all, FactGraph graph, Function<String, Optional<List<Instance>>> hostsOf) {
         Map<String, Set<InstanceId>> byStatement = new HashMap<>();
         Map<String, Set<InstanceId>> byProvider = new HashMap<>();
         for (FactHosts each : all) {
             each.statements.forEach(statement -> hostsOf.apply(statement)
-                    
                     .ifPresent(hosts -> byStatement.put(
                             statement, hosts.stream().map(Instance::id).collect(Collectors.toSet()))));
             each.providers.forEach((provider, tags) -> {
                 for (Match match : tags.matches()) {
                     hostsOf.apply(match.tag()).orElse(List.of()).stream()
                             .filter(host -> tags.admits(match, host))
-                            .forEach(host -> byProvider.computeIfAbsent(provider, first -> new HashSet<>()).add(host.id()));
+                            .forEach(host -> byProvider
+                                    .computeIfAbsent(provider, first -> new HashSet<>())
+                                    .add(host.id()));
                 }
             });
         }

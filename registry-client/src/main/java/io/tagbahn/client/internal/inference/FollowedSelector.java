@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.semantics.Disputes;
 import io.tagbahn.client.internal.inference.ProviderState.Hosts;
 import io.tagbahn.client.internal.inference.ProviderState.Status;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.semantics.Disputes;
 import io.tagbahn.semantics.Providers;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.local.PersistentMap;
@@ -49,15 +49,16 @@ final class FollowedSelector {
         this.tags = tags;
         this.states = states;
         this.listener = listener;
-        this.result = tags.selectors().follow(selector, () -> states.state().filter(this::hasQuery).map(ProviderState::graph));
+        this.result = tags.selectors()
+                .follow(selector, () -> states.state().filter(this::hasQuery).map(ProviderState::graph));
         states.follow(selector);
     }
 
     private boolean hasQuery(ProviderState state) {
-return state.queries().contains(selector.text());
-}
+        return state.queries().contains(selector.text());
+    }
 
-/**
+    /**
      * Returns the answer, or empty if data is still on its way.
      *
      * @throws RegistryException if the query fails, or if the registry fails and no host is known
@@ -80,7 +81,11 @@ return state.queries().contains(selector.text());
         }
         Function<String, Hosts> hostsOf = result.providersRun() == state.graph().run()
                 ? state::hostsOf
-                : tag -> carryOver(listing.hosts().getOrDefault(tag, Hosts.UNKNOWN), state.hostsOf(tag), state.graph().facts().disputes(), lag);
+                : tag -> carryOver(
+                        listing.hosts().getOrDefault(tag, Hosts.UNKNOWN),
+                        state.hostsOf(tag),
+                        state.graph().facts().disputes(),
+                        lag);
         ProviderScan scan = new ProviderScan(selector, providers.get(), tags, listing.tags(), hostsOf, lag);
         states.repin(pinned, scan.examinedTags());
         pinned = scan.examinedTags();
@@ -103,7 +108,7 @@ return state.queries().contains(selector.text());
     }
 
     /** A new host that disagrees with others waits for the next graph, because the former one would judge it by their statements. */
-private Hosts carryOver(Hosts former, Hosts present, Disputes disputes, Lag lag) {
+    private Hosts carryOver(Hosts former, Hosts present, Disputes disputes, Lag lag) {
         if (former.equals(present) || former.status() == Status.UNKNOWN) {
             return present;
         }

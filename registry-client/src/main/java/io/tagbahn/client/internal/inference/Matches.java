@@ -107,7 +107,8 @@ record Matches(HostQuery query, Providers providers, MatchResult result, String 
         List<SemanticMatch> matches = new ArrayList<>();
         for (Match match : result.matches()) {
             List<Instance> instances = hosts.instances().getOrDefault(match.tag(), List.of()).stream()
-                    .filter(instance -> result.admits(match, instance) && providers.admits(match.distance() - 1, instance))
+                    .filter(instance ->
+                            result.admits(match, instance) && providers.admits(match.distance() - 1, instance))
                     .toList();
             if (!instances.isEmpty()) {
                 matches.add(new SemanticMatch(

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.model.InstanceId;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.FactGraph;
@@ -67,7 +67,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         this.statusListener = statusListener;
         this.watches = new HostWatches(tags.client(), tags.thread());
         this.barrier = new ReadBarrier(tags, watches);
-tags.runs().withheld().watchWith(watches);
+        tags.runs().withheld().watchWith(watches);
         this.graphRelease = new CoalescingTask(tags.thread(), tags.client().timer(), this::releaseGraph);
     }
 
@@ -242,11 +242,11 @@ tags.runs().withheld().watchWith(watches);
     }
 
     @Override
-public List<InstanceId> movingHosts() {
-return states.map(known -> known.changes().movingHosts()).orElse(List.of());
-}
+    public List<InstanceId> movingHosts() {
+        return states.map(known -> known.changes().movingHosts()).orElse(List.of());
+    }
 
-@Override
+    @Override
     public void providersChanged(SparqlSelector selector) {
         listener.accept(selector);
     }

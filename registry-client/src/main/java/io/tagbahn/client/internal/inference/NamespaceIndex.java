@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.client.internal.inference.QueryQueue.Urgency;
-import io.tagbahn.semantics.FactGraph;
-import io.tagbahn.semantics.Disputes;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.internal.cache.HostRecords;
+import io.tagbahn.client.internal.inference.QueryQueue.Urgency;
 import io.tagbahn.client.internal.transport.QueryDeadline;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.model.CallContext;
@@ -18,6 +16,8 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.Unreachable;
+import io.tagbahn.semantics.Disputes;
+import io.tagbahn.semantics.FactGraph;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.Providers;
 import io.tagbahn.semantics.SparqlSelector;
@@ -65,7 +65,12 @@ final class NamespaceIndex {
         return tagsRead.thenComposeAsync(
                 done -> {
                     tags.applyOntologies();
-                    return tags.runs().withheld().recheck().thenCompose(checked -> tags.runs().await(lag)); }, tags.thread());
+                    return tags.runs()
+                            .withheld()
+                            .recheck()
+                            .thenCompose(checked -> tags.runs().await(lag));
+                },
+                tags.thread());
     }
 
     /** @param tagsRead a {@linkplain CatalogMirror#refresh refresh} that began after the lookup did */
@@ -131,7 +136,11 @@ final class NamespaceIndex {
                                 result.latest(lag).orElseThrow(() -> new Unreachable("the copy of the tags is closed"));
                         undisputed = providers;
                         graph = tags.runs().graph().map(ReasonerRuns.Graph::facts);
-                        unjudged = graph.map(facts -> FactHosts.of((SparqlSelector) query, facts, new ProviderTags(tags.indexOfGraph(), tags.runs().descriptions())))
+                        unjudged = graph.map(facts -> FactHosts.of(
+                                        (SparqlSelector) query,
+                                        facts,
+                                        new ProviderTags(
+                                                tags.indexOfGraph(), tags.runs().descriptions())))
                                 .filter(facts -> !facts.isEmpty());
                         return match();
                     }))
@@ -143,11 +152,15 @@ final class NamespaceIndex {
             TagIndex index = index();
             DegradedReason catalogReason = tags.entries().degradedReason();
             tags.runs().failure().ifPresent(lag::reasoningFailed);
-tags.runs().withheld().noteLag(lag);
+            tags.runs().withheld().noteLag(lag);
             Matches matches = Matches.of(index, query, providers, tagsMax);
             examined = matches.examined();
             lag.consulted(new Consulted(tags, matches));
-            List<String> unknown = Stream.of(matches.tags().stream(), explainedFacts(matches), unjudged.stream().flatMap(FactHosts::tags)).flatMap(some -> some)
+            List<String> unknown = Stream.of(
+                            matches.tags().stream(),
+                            explainedFacts(matches),
+                            unjudged.stream().flatMap(FactHosts::tags))
+                    .flatMap(some -> some)
                     .filter(fetched::add)
                     .toList();
             return new TagHosts(tags.client(), deadline).fetch(unknown).thenCompose(found -> {
@@ -170,7 +183,10 @@ tags.runs().withheld().noteLag(lag);
             unjudged = Optional.empty();
             return facts.isEmpty()
                     ? Disputes.NONE
-                    : FactHosts.disputes(facts, graph.orElseThrow(), tag -> Optional.of(hosts.instances().getOrDefault(tag, List.of())));
+                    : FactHosts.disputes(
+                            facts,
+                            graph.orElseThrow(),
+                            tag -> Optional.of(hosts.instances().getOrDefault(tag, List.of())));
         }
 
         private CompletableFuture<Void> selectAmong(Disputes disputes) {
@@ -178,11 +194,15 @@ tags.runs().withheld().noteLag(lag);
             long askedNanos = tags.client().nanos().getAsLong();
             return tags.selectors()
                     .queue()
-                    .submit(selector.text(), Urgency.AWAITED, () -> tags.selectors().select(selector, graph.orElseThrow().with(disputes), askedNanos))
+                    .submit(
+                            selector.text(),
+                            Urgency.AWAITED,
+                            () -> tags.selectors()
+                                    .select(selector, graph.orElseThrow().with(disputes), askedNanos))
                     .thenAccept(found -> providers = found);
         }
 
-private Stream<String> explainedFacts(Matches matches) {
+        private Stream<String> explainedFacts(Matches matches) {
             return tags.explainsFacts(query)
                     ? matches.result().matches().stream()
                             .flatMap(match -> ForeignFacts.candidates(match.tag(), match.explanation(), tags.entries()))

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.model.InstanceId;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.watches.ClientContext;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Namespace;
@@ -40,8 +40,8 @@ public final class NamespaceTags implements CatalogMirror.Listener {
         /** Returns whether facts will probably be removed in a moment. */
         boolean expectsRemovals();
 
-/** Returns the hosts whose tags are changing. */
-List<InstanceId> movingHosts();
+        /** Returns the hosts whose tags are changing. */
+        List<InstanceId> movingHosts();
 
         /** Called after entries have been added to the index or removed from it. */
         void tagsChanged(Closure closure, List<String> added, List<String> removed);
@@ -174,7 +174,7 @@ List<InstanceId> movingHosts();
         runs.failure().ifPresent(lag::reasoningFailed);
         entries.behindSinceNanos().ifPresent(lag::lacksChange);
         runs.backlog().map(Backlog::sinceNanos).ifPresent(lag::lacksChange);
-runs.withheld().noteLag(lag);
+        runs.withheld().noteLag(lag);
     }
 
     /** Throws the reasoner's failure if every run over the tags has failed. Thread-safe. */
@@ -254,10 +254,10 @@ runs.withheld().noteLag(lag);
     }
 
     List<InstanceId> movingHosts() {
-return listener.map(Listener::movingHosts).orElse(List.of());
-}
+        return listener.map(Listener::movingHosts).orElse(List.of());
+    }
 
-private void apply(List<String> added, List<String> removed) {
+    private void apply(List<String> added, List<String> removed) {
         thread.assertCurrent();
         applyOntologies(); // first, so that the new tags are indexed only once
         List<String> tags = new ArrayList<>();

@@ -83,10 +83,13 @@ final class ProviderChanges {
     }
 
     List<InstanceId> movingHosts() {
-        return moves.values().stream().filter(move -> move.departure().isEmpty()).map(move -> move.instance().id()).toList();
+        return moves.values().stream()
+                .filter(move -> move.departure().isEmpty())
+                .map(move -> move.instance().id())
+                .toList();
     }
 
-boolean isCurrent(String tag, InstanceId id) {
+    boolean isCurrent(String tag, InstanceId id) {
         return tags.entries().contains(tag)
                 && watches.isWatched(tag)
                 && !watches.omits(tag, id)

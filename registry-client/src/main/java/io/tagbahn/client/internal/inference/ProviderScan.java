@@ -37,7 +37,7 @@ final class ProviderScan {
     private final Lag lag;
     private final long nowNanos;
     private final Set<String> examined = new HashSet<>();
-private final Set<String> taken = new HashSet<>();
+    private final Set<String> taken = new HashSet<>();
     private final List<ProviderRanking.Version> versions = new ArrayList<>();
     private final List<SemanticMatch> matches = new ArrayList<>();
     private ProviderRanking ranking = ProviderRanking.NONE;
@@ -78,7 +78,7 @@ private final Set<String> taken = new HashSet<>();
     private void examine(int position) {
         ProviderTags.Selected selected = tags.of(providers.iris().get(position));
         int rank = providers.ranks().get(position);
-boolean isGroup = providers.groups().containsKey(position);
+        boolean isGroup = providers.groups().containsKey(position);
         List<SemanticMatch> found = new ArrayList<>(2);
         for (Match match : selected.tags().matches()) {
             // Each group of a provider's hosts has the same tags.

@@ -2,15 +2,14 @@
 package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.client.internal.inference.WithheldDescriptions.Records;
-import java.util.function.Function;
-import io.tagbahn.model.InstanceId;
-import io.tagbahn.semantics.Disputes;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.OntologyBudget;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Threads;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.semantics.Disputes;
 import io.tagbahn.semantics.FactGraph;
 import io.tagbahn.semantics.IncrementalReasoner;
 import io.tagbahn.semantics.ReasoningLimits;
@@ -35,6 +34,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +62,8 @@ final class ReasonerRuns {
     record Graph(FactGraph facts, long run, long changedNanos, PredicateSet queried) {}
 
     /** @param withheld a tag of each description whose named parts are still unknown */
-private record Result(TagIndex index, TagReasoner.Conclusions conclusions, List<String> withheld, Records records) {}
+    private record Result(
+            TagIndex index, TagReasoner.Conclusions conclusions, List<String> withheld, Records records) {}
 
     private final ClientContext client;
     private final OwnerThread thread;
@@ -80,7 +81,7 @@ private record Result(TagIndex index, TagReasoner.Conclusions conclusions, List<
 
     private final FactCounts counts = new FactCounts();
     private final FactDemand demand;
-private final WithheldDescriptions withheld;
+    private final WithheldDescriptions withheld;
     private final Set<String> facts = new HashSet<>();
 
     /** The facts that have changed since the last run began, and whether each exists now. */
@@ -95,7 +96,7 @@ private final WithheldDescriptions withheld;
     private @Nullable Run running;
     private @Nullable Run queued;
     private long ended;
-private long disputedGraphs;
+    private long disputedGraphs;
     private PersistentMap<String, String> descriptions = PersistentMap.empty();
     private boolean keepsGraph;
     private Optional<Graph> graph = Optional.empty();
@@ -114,7 +115,7 @@ private long disputedGraphs;
         this.pace = pace;
         this.target = target;
         this.demand = new FactDemand(client.nanos(), counts);
-this.withheld = new WithheldDescriptions(target, this::enqueue);
+        this.withheld = new WithheldDescriptions(target, this::enqueue);
         this.warnings = new FactWarnings(client.polling(), log::warn);
         this.startTask = new CoalescingTask(thread, client.timer(), this::start);
     }
@@ -237,14 +238,15 @@ this.withheld = new WithheldDescriptions(target, this::enqueue);
     /** Returns a graph in which some hosts disagree. To a query, it is a new graph. */
     Graph with(Graph built, Disputes disputes, long changedNanos) {
         thread.assertCurrent();
-        return new Graph(built.facts().with(disputes), Long.MIN_VALUE + disputedGraphs++, changedNanos, built.queried());
+        return new Graph(
+                built.facts().with(disputes), Long.MIN_VALUE + disputedGraphs++, changedNanos, built.queried());
     }
 
     WithheldDescriptions withheld() {
         return withheld;
     }
 
-/** Returns why the last run failed, if it did. Thread-safe. */
+    /** Returns why the last run failed, if it did. Thread-safe. */
     Optional<InvalidArgument> failure() {
         return failure;
     }
@@ -347,11 +349,12 @@ this.withheld = new WithheldDescriptions(target, this::enqueue);
                             return wanted.isEmpty()
                                     ? CompletableFuture.completedFuture(conclude.apply(Records.NONE))
                                     : withheld.read(wanted, moving)
-                                            .thenApplyAsync(records -> cost.measure(() -> conclude.apply(records)), worker);
+                                            .thenApplyAsync(
+                                                    records -> cost.measure(() -> conclude.apply(records)), worker);
                         }),
                         worker)
                 .thenCompose(result -> result);
-client.addCloseAction(closeAction); // only during the run, because nobody closes an index
+        client.addCloseAction(closeAction); // only during the run, because nobody closes an index
         work.whenComplete((result, error) -> {
             client.removeCloseAction(closeAction);
             new CoalescingTask(thread, client.timer(), () -> {
@@ -397,7 +400,7 @@ client.addCloseAction(closeAction); // only during the run, because nobody close
     }
 
     private Result conclude(TagReasoner current, Records records, TagIndex tags, boolean withGraph) {
-records.facts().forEach(incremental::learn);
+        records.facts().forEach(incremental::learn);
         TagReasoner.Conclusions conclusions = incremental.conclude(current, withGraph, Map.of(), keptBytes -> {
             OntologyBudget memory = OntologyBudget.forTagReasoner();
             memory.keep(keptBytes);
@@ -421,7 +424,7 @@ records.facts().forEach(incremental::learn);
             failure = Optional.empty();
             client.calls().counters().failingReasoners.remove(this);
             warnings.update(result.conclusions());
-withheld.update(result.withheld(), result.records());
+            withheld.update(result.withheld(), result.records());
             descriptions = result.conclusions().descriptions();
             graph = result.conclusions()
                     .graph()

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.Providers;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
@@ -18,6 +16,8 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.Providers;
+import io.tagbahn.semantics.SparqlSelector;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,7 +71,9 @@ public final class RegistryIndex {
     /** Explains an answer for some hosts of the client's namespace. That needs the graph, even if the query does not. */
     public CompletableFuture<List<String>> explain(
             HostQuery query, Set<InstanceId> selected, List<ListedInstance> hosts) {
-        NamespaceTags tags = own.tags(); Lag lag = new Lag(); return CompletableFuture.runAsync(
+        NamespaceTags tags = own.tags();
+        Lag lag = new Lag();
+        return CompletableFuture.runAsync(
                         () -> SelectionExplanation.requestFacts(tags.runs(), query, hosts), tags.thread())
                 .thenComposeAsync(done -> tags.runs().awaitAll(), tags.thread())
                 .thenCompose(done -> rankingOf(query, lag))
@@ -90,7 +92,12 @@ public final class RegistryIndex {
                         tags.thread());
     }
 
-    private CompletableFuture<ProviderRanking> rankingOf(HostQuery query, Lag lag) { return query instanceof SparqlSelector ? infer(query, lag).thenApply(found -> ProviderRanking.hasLimit(query) ? found.ranking().orElseThrow() : ProviderRanking.NONE)
+    private CompletableFuture<ProviderRanking> rankingOf(HostQuery query, Lag lag) {
+        return query instanceof SparqlSelector
+                ? infer(query, lag)
+                        .thenApply(found -> ProviderRanking.hasLimit(query)
+                                ? found.ranking().orElseThrow()
+                                : ProviderRanking.NONE)
                 : CompletableFuture.completedFuture(ProviderRanking.NONE);
     }
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import java.util.HashMap;
-import java.util.Map;
 import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.model.Instance;
@@ -15,8 +13,10 @@ import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.JudgedDescriptions;
 import io.tagbahn.semantics.local.JudgedCounts;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -61,8 +61,11 @@ final class ReportWriter {
         }
         Map<String, List<String>> entriesByTag = new HashMap<>();
         consulted.forEach(found -> found.addEntries(query, entriesByTag));
-        List<String> entries = tags.stream().flatMap(tag -> entriesByTag.getOrDefault(tag, List.of(tag)).stream()).distinct().toList();
-List<ServiceName> services = selected.matches().stream()
+        List<String> entries = tags.stream()
+                .flatMap(tag -> entriesByTag.getOrDefault(tag, List.of(tag)).stream())
+                .distinct()
+                .toList();
+        List<ServiceName> services = selected.matches().stream()
                 .flatMap(match -> match.instances().stream())
                 .filter(Instance::canTakeCalls)
                 .map(Instance::serviceName)
@@ -70,8 +73,7 @@ List<ServiceName> services = selected.matches().stream()
                 .limit(SelectionReport.SERVICES_MAX)
                 .toList();
         return new Content(
-                new SelectionReport(
-                        question(query), SelectionReport.cut(entries), terms(query), judged(consulted)),
+                new SelectionReport(question(query), SelectionReport.cut(entries), terms(query), judged(consulted)),
                 services);
     }
 

@@ -23,7 +23,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Says why inference in the client selects the instances of a service, or does not. Confined to the thread of the tags. */
-record SelectionExplanation(NamespaceTags tags, HostQuery query, Set<InstanceId> selected, Providers providers, ProviderRanking ranking) {
+record SelectionExplanation(
+        NamespaceTags tags, HostQuery query, Set<InstanceId> selected, Providers providers, ProviderRanking ranking) {
 
     /** Asks the reasoner for all facts, and for those with the hosts' own predicates in case that is too much. */
     static void requestFacts(ReasonerRuns runs, HostQuery query, List<ListedInstance> hosts) {

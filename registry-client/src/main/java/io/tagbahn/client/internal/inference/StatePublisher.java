@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.model.DegradedReason;
-import java.util.List;
-import java.util.HashSet;
-import io.tagbahn.semantics.Disputes;
 import io.tagbahn.client.internal.cache.MissingHosts.Finding;
 import io.tagbahn.client.internal.inference.ProviderState.Hosts;
 import io.tagbahn.client.internal.inference.ProviderState.Status;
 import io.tagbahn.client.internal.transport.CoalescingTask;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Match;
+import io.tagbahn.semantics.Disputes;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.TagIndex;
 import io.tagbahn.semantics.local.PersistentMap;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,11 +53,12 @@ final class StatePublisher {
         /** The graph with the disputes among {@link #judgedHosts}, which is null if they have to be found again. */
         ReasonerRuns.Graph judged;
 
-        @Nullable PersistentMap<String, Hosts> judgedHosts;
+        @Nullable
+        PersistentMap<String, Hosts> judgedHosts;
 
         Stage(ReasonerRuns.Graph graph, TagIndex index, long sinceNanos) {
             this.graph = graph;
-this.judged = current != null && current.graph.run() == graph.run() ? current.judged : graph;
+            this.judged = current != null && current.graph.run() == graph.run() ? current.judged : graph;
             this.index = index;
             this.sinceNanos = sinceNanos;
             PersistentMap<String, Hosts> hosts = watches.snapshot();
@@ -102,12 +103,20 @@ this.judged = current != null && current.graph.run() == graph.run() ? current.ju
         ReasonerRuns.Graph graphFor(PersistentMap<String, Hosts> hosts) {
             if (!hosts.equals(judgedHosts)) {
                 judgedHosts = hosts;
-                Disputes found = FactHosts.disputes(factHosts.values(), graph.facts(), tag -> Optional.of(hosts.getOrDefault(tag, Hosts.UNKNOWN))
-                        .filter(listed -> listed.status() != Status.UNKNOWN)
-                        .map(listed -> listed.found().instances()));
+                Disputes found = FactHosts.disputes(
+                        factHosts.values(),
+                        graph.facts(),
+                        tag -> Optional.of(hosts.getOrDefault(tag, Hosts.UNKNOWN))
+                                .filter(listed -> listed.status() != Status.UNKNOWN)
+                                .map(listed -> listed.found().instances()));
                 if (!found.equals(judged.facts().disputes())) {
-                    boolean isPublished = state.filter(known -> known.graph().equals(judged)).isPresent();
-                    judged = tags.runs().with(graph, found, isPublished ? tags.client().nanos().getAsLong() : judged.changedNanos());
+                    boolean isPublished =
+                            state.filter(known -> known.graph().equals(judged)).isPresent();
+                    judged = tags.runs()
+                            .with(
+                                    graph,
+                                    found,
+                                    isPublished ? tags.client().nanos().getAsLong() : judged.changedNanos());
                 }
             }
             return judged;
@@ -121,7 +130,7 @@ this.judged = current != null && current.graph.run() == graph.run() ? current.ju
                     .reduce(DegradedReason.NONE, DegradedReason::worst);
         }
 
-/** Returns whether the hosts of a query's statements are on their way, without which it could choose a wrong host. */
+        /** Returns whether the hosts of a query's statements are on their way, without which it could choose a wrong host. */
         boolean lacksFactHosts(String text) {
             return factHosts.containsKey(text) && hostsOf(text).anyMatch(hosts -> hosts.status() == Status.UNKNOWN);
         }
@@ -321,11 +330,17 @@ this.judged = current != null && current.graph.run() == graph.run() ? current.ju
                 .collect(Collectors.toUnmodifiableSet());
         Optional<ProviderState> before = state;
         ProviderState after = new ProviderState(
-                stage.graphFor(hosts), stage.providers, hosts, ready, tags.entries().degradedReason().worst(stage.reasonOfDisputes()),
+                stage.graphFor(hosts),
+                stage.providers,
+                hosts,
+                ready,
+                tags.entries().degradedReason().worst(stage.reasonOfDisputes()),
                 lag);
         state = Optional.of(after);
         vanished.dropReturned(after, changes);
-        return before.filter(known -> known.tags().equals(after.tags()) && known.graph().equals(after.graph()) && known.queries().equals(ready)
+        return before.filter(known -> known.tags().equals(after.tags())
+                        && known.graph().equals(after.graph())
+                        && known.queries().equals(ready)
                         && known.hosts().equals(after.hosts())
                         && known.lag().marksLike(lag))
                 .isEmpty();

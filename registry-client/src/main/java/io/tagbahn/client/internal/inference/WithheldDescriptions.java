@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.model.CallContext;
-import io.tagbahn.model.TagPeers;
-import io.tagbahn.client.internal.transport.QueryDeadline;
-import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.cache.HostRecords;
+import io.tagbahn.client.internal.transport.CoalescingTask;
+import io.tagbahn.client.internal.transport.QueryDeadline;
 import io.tagbahn.client.internal.watches.ClientContext;
+import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Tag;
+import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.TagReasoner;
 import java.time.Duration;
 import java.util.HashSet;
@@ -64,7 +64,10 @@ final class WithheldDescriptions implements HostWatches.Subscriber {
 
     private CompletableFuture<TagPeers> hostsOf(List<String> wanted) {
         ClientContext client = source.client();
-        return new TagHosts(client, new QueryDeadline(client.nanos(), client.config().inference())).fetch(wanted);
+        return new TagHosts(
+                        client,
+                        new QueryDeadline(client.nanos(), client.config().inference()))
+                .fetch(wanted);
     }
 
     /**
@@ -78,8 +81,9 @@ final class WithheldDescriptions implements HostWatches.Subscriber {
                     Stream<InstanceId> firstHosts = hosts.instances().values().stream()
                             .flatMap(all -> all.stream().limit(1))
                             .map(Instance::id);
-                    List<InstanceId> ids =
-                            Stream.concat(firstHosts, moving.stream()).distinct().toList();
+                    List<InstanceId> ids = Stream.concat(firstHosts, moving.stream())
+                            .distinct()
+                            .toList();
                     return HostRecords.read(source.client().calls(), CallContext::inBackground, ids);
                 })
                 .handle((records, error) -> records == null
@@ -102,12 +106,15 @@ final class WithheldDescriptions implements HostWatches.Subscriber {
         tags = Set.copyOf(withheld);
         boolean mayHaveHosts = !tags.isEmpty() && !records.isComplete();
         if (watches.isPresent()) {
-            before.stream().filter(tag -> !tags.contains(tag)).forEach(tag -> watches.get().unsubscribe(tag, this));
+            before.stream()
+                    .filter(tag -> !tags.contains(tag))
+                    .forEach(tag -> watches.get().unsubscribe(tag, this));
             askedNanos = unanswered.isEmpty() ? source.client().nanos().getAsLong() : askedNanos;
             unanswered.clear();
             for (String tag : tags) {
                 Optional<HostWatches.Hosts> known = watches.get().subscribe(tag, this);
-                mayHaveHosts |= known.filter(hosts -> !hosts.instances().isEmpty()).isPresent();
+                mayHaveHosts |=
+                        known.filter(hosts -> !hosts.instances().isEmpty()).isPresent();
                 if (known.isEmpty()) {
                     unanswered.add(tag);
                 }
@@ -120,9 +127,16 @@ final class WithheldDescriptions implements HostWatches.Subscriber {
     }
 
     private void retryLater() {
-        if (missingSinceNanos.isPresent() && watches.isPresent() && !isRetryScheduled && !source.runs().isClosed()) {
+        if (missingSinceNanos.isPresent()
+                && watches.isPresent()
+                && !isRetryScheduled
+                && !source.runs().isClosed()) {
             isRetryScheduled = true;
-            source.client().polling().after(RETRY_AFTER, new CoalescingTask(source.thread(), source.client().timer(), this::retry)::request);
+            source.client()
+                    .polling()
+                    .after(
+                            RETRY_AFTER,
+                            new CoalescingTask(source.thread(), source.client().timer(), this::retry)::request);
         }
     }
 

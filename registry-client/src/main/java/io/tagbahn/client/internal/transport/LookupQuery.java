@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.transport;
 
-import java.util.stream.IntStream;
-import java.util.HashMap;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.ServicePeers;
@@ -24,6 +22,7 @@ import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.MatchQuery;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -152,7 +152,8 @@ public sealed interface LookupQuery<A>
 
         @Override
         public SemanticAnswer merge(SemanticAnswer fresh, SemanticAnswer cached) {
-            // A selector's answer repeats a tag for each group of hosts that disagree. A missing host joins the last group.
+            // A selector's answer repeats a tag for each group of hosts that disagree. A missing host joins the last
+            // group.
             List<SemanticMatch> all = new ArrayList<>(fresh.matches());
             Map<String, Integer> lastOfTag = new HashMap<>();
             IntStream.range(0, all.size()).forEach(i -> lastOfTag.put(all.get(i).tag(), i));
@@ -162,12 +163,18 @@ public sealed interface LookupQuery<A>
                 if (last == null) {
                     all.add(match);
                 } else {
-                    Set<InstanceId> ids = listed.getOrDefault(match.tag(), List.of()).stream().map(Instance::id).collect(Collectors.toSet());
-                    all.set(last, SemanticAnswers.withInstances(all.get(last), LookupQuery.merge(all.get(last).instances(), others(match.instances(), ids))));
+                    Set<InstanceId> ids = listed.getOrDefault(match.tag(), List.of()).stream()
+                            .map(Instance::id)
+                            .collect(Collectors.toSet());
+                    all.set(
+                            last,
+                            SemanticAnswers.withInstances(
+                                    all.get(last),
+                                    LookupQuery.merge(all.get(last).instances(), others(match.instances(), ids))));
                 }
             }
             List<SemanticMatch> bestFirst = all.stream()
-.sorted(Comparator.comparing(SemanticMatch::degree)
+                    .sorted(Comparator.comparing(SemanticMatch::degree)
                             .thenComparingInt(SemanticMatch::distance)
                             .thenComparing(SemanticMatch::tag))
                     .toList();

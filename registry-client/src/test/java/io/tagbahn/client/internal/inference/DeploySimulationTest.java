@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.client.internal.inference.SimulatedFleet.Form;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.client.SemanticAnswer;
@@ -17,6 +16,7 @@ import io.tagbahn.client.calls.Caller;
 import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.client.calls.NotSent;
 import io.tagbahn.client.calls.VirtualTimeCallers;
+import io.tagbahn.client.internal.inference.SimulatedFleet.Form;
 import io.tagbahn.client.internal.inference.SimulatedFleet.Life;
 import io.tagbahn.client.internal.inference.SimulatedFleet.Offer;
 import io.tagbahn.client.internal.watches.ClientContext;
@@ -96,7 +96,7 @@ class DeploySimulationTest {
         private final Random random;
         private final SimulatedFleet fleet;
         private final Use use;
-private final Form form;
+        private final Form form;
         private final SparqlSelector selector;
         private final MatchQuery concept = MatchQuery.parse(TestShop.NS + "shard0");
         private final Duration timeout;
@@ -119,9 +119,10 @@ private final Form form;
         Run(long seed) {
             random = new Random(new SplittableRandom(seed).nextLong());
             form = Math.floorMod(seed, 3) == 2 ? Form.NAMED_OFFER : Form.OWNED;
-fleet = new SimulatedFleet(timer, node, new Random(random.nextLong()), form);
+            fleet = new SimulatedFleet(timer, node, new Random(random.nextLong()), form);
             use = List.of(Use.values()).get(Math.floorMod(seed, Use.values().length));
-            selector = TestShop.selector(WHERE.formatted(form == Form.OWNED ? "" : ":offers ?offer . ?offer") + (random.nextBoolean() ? " LIMIT 1" : ""));
+            selector = TestShop.selector(WHERE.formatted(form == Form.OWNED ? "" : ":offers ?offer . ?offer")
+                    + (random.nextBoolean() ? " LIMIT 1" : ""));
             callTime = Duration.ofMillis(List.of(10, 10, 10, 500, 30_000).get(random.nextInt(5)));
             timeout = callTime.plusMillis(List.of(190, 1_000, 30_000, 30_000).get(random.nextInt(4)));
             hasSteadyChanges = random.nextInt(3) == 0;
@@ -366,7 +367,9 @@ fleet = new SimulatedFleet(timer, node, new Random(random.nextLong()), form);
         @Override
         public String toString() {
             return "%s, %s, limit %d, calls of %s, timeout %s, steady changes %s, limited token %s, reasoner %d, catalog %d, watches %d"
-                    .formatted(use, form,
+                    .formatted(
+                            use,
+                            form,
                             selector.limit(),
                             callTime,
                             timeout,

@@ -40,7 +40,6 @@ final class DrawnMarket {
             :web-payment rdfs:subClassOf :payment ; owl:equivalentClass <https://schema.org/PaymentService> .
             """;
 
-    
     record Host(SelectorOracle.Host written, List<String> tags, String text) {}
 
     private final Random random;
@@ -94,12 +93,19 @@ final class DrawnMarket {
         String offer = pick(":offer0", ":offer0", ":offer1", isDescribed ? "_:offer" : provider + "-offer");
         List<String> facts = new ArrayList<>(List.of(
                 provider + " a "
-                        + pick(":card", ":card", ":payment", ":wallet", "<http://schema.org/PaymentService>", ":refund"),
+                        + pick(
+                                ":card",
+                                ":card",
+                                ":payment",
+                                ":wallet",
+                                "<http://schema.org/PaymentService>",
+                                ":refund"),
                 random.nextInt(6) == 0 ? offer + " :offeredBy " + provider : provider + " :offers " + offer));
         if (random.nextInt(6) > 0 || offer.startsWith("_")) {
             facts.add(offer + " :currency " + pick(":EUR", ":EUR", ":EURO", ":USD"));
-            facts.add(offer + pick(" :fee ", " :fee ", " :price ")
-                    + pick("0.1", "0.5", "0.9", "2", "11", "10", "9", "12"));
+            facts.add(offer
+                    + pick(" :fee ", " :fee ", " :price ")
+                    + pick("0.1", "0.5", "0.9", "2", "11", "'10.00'", "'9.00'", "'free'"));
         }
         for (String optional : List.of(
                 provider + " :days " + pick("1", "3", "9"),
@@ -120,23 +126,26 @@ final class DrawnMarket {
         if (isDescribed) {
             tags.addAll(List.of(TestShop.describe(described, provider)));
         }
-        document(plain).find().forEach(fact -> tags.add(NodeFmtLib.strNodesNT(
-                fact.getSubject(), fact.getPredicate(), fact.getObject())));
+        document(plain)
+                .find()
+                .forEach(fact ->
+                        tags.add(NodeFmtLib.strNodesNT(fact.getSubject(), fact.getPredicate(), fact.getObject())));
         Graph statements = SelectorOracle.parse("");
         Stream.of(described, plain).forEach(text -> document(text).find().forEach(statements::add));
         return new Host(
                 new SelectorOracle.Host(port, provider.substring(1), isDescribed, statements),
                 tags,
-                
                 ("described: " + described + " plain: " + plain).replace('\n', ' '));
     }
 
     static Host replica(Host host, int port) {
         return new Host(
                 new SelectorOracle.Host(
-                        port, host.written().provider(), host.written().hasDescription(), host.written().statements()),
+                        port,
+                        host.written().provider(),
+                        host.written().hasDescription(),
+                        host.written().statements()),
                 host.tags(),
-                
                 host.text());
     }
 

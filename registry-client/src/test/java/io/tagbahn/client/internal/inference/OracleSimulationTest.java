@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import org.junit.jupiter.api.Tag;
-import java.util.HashMap;
 import static io.tagbahn.client.internal.inference.SimulatedInference.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.client.SelectorOracle;
 import io.tagbahn.client.SemanticMatch;
-import io.tagbahn.client.TestShop;
 import io.tagbahn.client.SimulatedClient;
+import io.tagbahn.client.TestShop;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.semantics.Reasoning;
@@ -17,6 +15,7 @@ import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +25,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -43,10 +43,11 @@ final class OracleSimulationTest {
 
     private static final Map<String, SparqlSelector> PARSED = new HashMap<>();
 
-/** A query with values. */
+    /** A query with values. */
     private record Asked(String where, String currency, String other, String limit) {
 
-        SparqlSelector selector() { return PARSED.computeIfAbsent(where + " ORDER BY ?fee" + limit, TestShop::selector)
+        SparqlSelector selector() {
+            return PARSED.computeIfAbsent(where + " ORDER BY ?fee" + limit, TestShop::selector)
                     .withTurtle("currency", currency)
                     .withTurtle("other", other);
         }
@@ -81,8 +82,8 @@ final class OracleSimulationTest {
             start(market.host(++lastPort));
         }
         // A plain tag about another provider counts as a statement about it only if some query reads its predicate.
-inference.follow(TestShop.selector("{ ?provider :suspended true }"));
-for (int i = 0; i < QUERIES; i++) {
+        inference.follow(TestShop.selector("{ ?provider :suspended true }"));
+        for (int i = 0; i < QUERIES; i++) {
             Asked asked = new Asked(market.where(), market.currency(), ":p9", i % 2 == 0 ? " LIMIT 1" : "");
             followed.put(asked, inference.follow(asked.selector()));
         }
@@ -90,10 +91,15 @@ for (int i = 0; i < QUERIES; i++) {
         RegistryIndex index = inference.newIndex();
         for (int step = 0; step < STEPS; step++) {
             verdicts = market.oracle()
-                    .judge(hosts.values().stream().map(DrawnMarket.Host::written).toList());
+                    .judge(hosts.values().stream()
+                            .map(DrawnMarket.Host::written)
+                            .toList());
             checkCopy();
             for (Asked asked : followed.keySet()) {
-                check("the index", asked, inference.await(index.answer(asked.selector())).matches());
+                check(
+                        "the index",
+                        asked,
+                        inference.await(index.answer(asked.selector())).matches());
             }
             if (step == STEPS / 2) {
                 inference.node.rejection = Optional.of(new Unreachable("down"));
@@ -144,8 +150,14 @@ for (int i = 0; i < QUERIES; i++) {
             for (int other = 0; other < 7; other++) {
                 Asked next = new Asked(asked.where(), currency, ":p" + other % 5, asked.limit());
                 // In an outage, a query without a known host has no answer.
-check("a new value", next, inference.await(inference.selectOnce(next.selector())).map(update -> update.answer().matches()).orElse(List.of()));
-inference.timer.run(Duration.ofMillis(2));
+                check(
+                        "a new value",
+                        next,
+                        inference
+                                .await(inference.selectOnce(next.selector()))
+                                .map(update -> update.answer().matches())
+                                .orElse(List.of()));
+                inference.timer.run(Duration.ofMillis(2));
             }
         });
     }
@@ -166,7 +178,10 @@ inference.timer.run(Duration.ofMillis(2));
             assertThat(ports.stream().map(fees::get).toList()).as(text).isSorted();
         } else {
             double lowest = Collections.min(fees.values());
-            assertThat(ports).as(text).isNotEmpty().allMatch(port -> Double.valueOf(lowest).equals(fees.get(port)));
+            assertThat(ports)
+                    .as(text)
+                    .isNotEmpty()
+                    .allMatch(port -> Double.valueOf(lowest).equals(fees.get(port)));
         }
     }
 }

@@ -34,7 +34,7 @@ final class SimulatedFleet {
         NAMED_OFFER
     }
 
-/** One version of a provider. It serves the keys from {@code from} up to, but without, {@code to}. */
+    /** One version of a provider. It serves the keys from {@code from} up to, but without, {@code to}. */
     record Offer(String provider, int from, int to, int fee, Form form) {
         boolean serves(double key) {
             return from <= key && key < to;
@@ -44,8 +44,8 @@ final class SimulatedFleet {
         String[] tags() {
             String concepts =
                     IntStream.range(from, to).mapToObj(key -> ", :shard" + key).collect(Collectors.joining());
-            String turtle =
-                    ":%s a :card%s ; %s :from %s ; :to %s ; :fee %s .".formatted(provider, concepts, form == Form.OWNED ? "" : ":offers :offer . :offer", from, to, fee);
+            String turtle = ":%s a :card%s ; %s :from %s ; :to %s ; :fee %s ."
+                    .formatted(provider, concepts, form == Form.OWNED ? "" : ":offers :offer . :offer", from, to, fee);
             return Stream.concat(
                             Stream.of(TestShop.describe(turtle)),
                             IntStream.range(from, to).mapToObj(key -> key == 0 ? "pay" : "shard" + key))
@@ -79,7 +79,7 @@ final class SimulatedFleet {
     private final SteppedTimer timer;
     private final InMemoryNamespace node;
     private final Random random;
-private final Form form;
+    private final Form form;
 
     /** Within this time, the client has read a change. */
     Duration settling = Duration.ZERO;
@@ -88,7 +88,7 @@ private final Form form;
     private int versions;
 
     SimulatedFleet(SteppedTimer timer, InMemoryNamespace node, Random random, Form form) {
-this.form = form;
+        this.form = form;
         this.timer = timer;
         this.node = node;
         this.random = random;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.callers.report;
 
-import io.tagbahn.semantics.HostGroup;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
@@ -14,6 +13,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Term;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.HostGroup;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.PatternTerms;
 import io.tagbahn.semantics.PlainNames;
@@ -80,7 +80,8 @@ final class FindableRecords {
         } else if (query instanceof RecordedQuery.Semantic semantic) {
             addSemantic(semantic.query());
         } else if (query instanceof RecordedQuery.Inferred inferred) {
-            inferred.report().tags().forEach(entry -> filter.addEntry(HostGroup.Condition.tagIn(entry))); inferred.report().question().concept().ifPresent(this::addMatches);
+            inferred.report().tags().forEach(entry -> filter.addEntry(HostGroup.Condition.tagIn(entry)));
+            inferred.report().question().concept().ifPresent(this::addMatches);
         } else if (query instanceof RecordedQuery.Compound compound) {
             addCompound(compound.query(), row.lastFound());
         } else if (query instanceof RecordedQuery.DnsLabel dns) {
