@@ -116,6 +116,37 @@ final class SelectionReportsTest {
     }
 
     @Test
+    void drainSparesTheLastHostWhoseOwnPlainTagsQualify() {
+        String fast = TestShop.fact(":acme :settlementDays 1");
+        String euro = TestShop.fact(":acme :accepts :EUR");
+        Registration both = deployPlain(1, fast, euro);
+        Registration slow = deployPlain(2, TestShop.fact(":acme :settlementDays 9"), euro);
+        Registration dollars = deployPlain(3, fast, TestShop.fact(":acme :accepts :USD"));
+        SparqlSelector selector = TestShop.selector("{ ?provider :accepts :EUR ; :settlementDays ?d FILTER (?d <= 2) }");
+        runJob(0, index -> assertThat(TestShop.ports(index.select(selector))).containsExactly(1));
+
+        assertThat(drain(both).strandedCallers()).hasSize(1);
+        assertThat(drain(slow, dollars).isSafe()).isTrue();
+
+        Registration replica = deployPlain(4, fast, euro);
+        assertThat(drain(both).isSafe()).isTrue();
+        assertThat(drain(both, replica).isSafe()).isFalse();
+    }
+
+    @Test
+    void drainSparesTheLastVersionWhoseOwnNamedOfferQualifies() {
+        List<Registration> versions = Stream.of(1, 9)
+                .map(fee -> operator.register(
+                        SimulatedClient.instance("acme", fee),
+                        Description.read("acme.ttl", utf8(":acme a :card ; :offers :offer . :offer :fee " + fee + " .")).tags()))
+                .toList();
+        runJob(0, index -> index.select(TestShop.selector("{ ?provider :offers/:fee ?fee FILTER (?fee <= 2) }")));
+
+        assertThat(drain(versions.get(0)).isSafe()).isFalse();
+        assertThat(drain(versions.get(1)).isSafe()).isTrue();
+    }
+
+@Test
     void lastHostThatChangedItsDescriptionSinceTheReportIsADoubt() {
         Registration first = deploy("acme", 1, 1);
         runJob(0, index -> index.discover(FAST_PAYMENT));
@@ -294,7 +325,13 @@ final class SelectionReportsTest {
                 Description.read("provider.ttl", turtle).tags());
     }
 
-    private ChangeVerdict drain(Registration... hosts) {
+    private Registration deployPlain(int port, String... facts) {
+        return operator.register(
+                SimulatedClient.instance("acme", port),
+                Stream.concat(Stream.of(TestShop.fact(":acme a :card")), Stream.of(facts)).map(io.tagbahn.model.Tag::parse).toList());
+    }
+
+private ChangeVerdict drain(Registration... hosts) {
         var action = new InstanceChange.SetStatus(InstanceStatus.DRAINING, Optional.empty());
         return operator.inventory()
                 .change(

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import static io.tagbahn.client.TestShop.describe;
+import static io.tagbahn.client.TestShop.fact;
+import static io.tagbahn.client.TestShop.ports;
+import static io.tagbahn.client.TestShop.provider;
+import static io.tagbahn.client.TestShop.selector;
+import static io.tagbahn.client.internal.inference.SimulatedInference.answer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.client.SimulatedClient;
+import io.tagbahn.client.TestShop;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.SparqlSelector;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A host is judged by its own statements. */
+final class OwnStatementsTest {
+
+    private static final SparqlSelector CHEAP = selector("{ ?provider a :payment ; :offers/:fee ?fee FILTER (?fee < 5) }");
+    private static final SparqlSelector FAST = selector("{ ?provider a :payment ; :settlementDays ?d FILTER (?d <= 2) }");
+    private static final Duration SETTLED = Duration.ofSeconds(2);
+
+    private final SimulatedInference inference = new SimulatedInference(
+            TestShop.rules("[(?p :offers ?o) (?o :fee ?fee) lessThan(?fee, 5) -> (?p rdf:type :cheap)]"));
+    private final InMemoryNamespace node = inference.node;
+
+    private static String[] named(String provider, String offer, int fee) {
+        return describe(":%s a :payment ; :offers :%s . :%2$s :currency :EUR ; :fee %s .".formatted(provider, offer, fee));
+    }
+
+    static Stream<HostQuery> cheapProviders() {
+        return Stream.of(CHEAP, MatchQuery.parse(TestShop.NS + "cheap"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("cheapProviders")
+    void dearerVersionIsNeverSelectedAtTheOthersPrice(HostQuery query) {
+        node.register(1, named("acme", "offer", 1));
+        LiveQuery live = inference.follow(query);
+        String[] dearer = named("acme", "offer", 9);
+        node.delayed.addAll(List.of(dearer).stream().filter(tag -> tag.contains("#fee>")).toList());
+
+        node.register(2, dearer);
+        inference.throughout(SETTLED, () -> assertThat(ports(answer(live))).containsExactly(1));
+        node.delayed.clear();
+        inference.throughout(SETTLED, () -> assertThat(ports(answer(live))).containsExactly(1));
+
+        assertThat(ports(inference.await(inference.newIndex().answer(query)))).containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("cheapProviders")
+    void versionThatStartsHiddenIsSelectedOnceItIsUp(HostQuery query) {
+        node.register(1, named("acme", "offer", 9));
+        node.register(SimulatedClient.instance("pay", 2).withStatus(InstanceStatus.OUT_OF_SERVICE), named("acme", "offer", 1));
+        LiveQuery live = inference.follow(query);
+        inference.timer.run(SETTLED);
+        assertThat(answer(live)).matches(found -> found.matches().isEmpty() && !found.degraded());
+
+        node.register(2, named("acme", "offer", 1));
+        inference.timer.run(SETTLED);
+
+        assertThat(ports(answer(live))).containsExactly(2);
+    }
+
+    @Test
+    void indexFindsAVersionThatWasHiddenAtItsLastLookup() {
+        node.register(1, named("acme", "offer", 9));
+        node.register(SimulatedClient.instance("pay", 2).withStatus(InstanceStatus.OUT_OF_SERVICE), named("acme", "offer", 1));
+        RegistryIndex index = inference.newIndex();
+        assertThat(ports(inference.await(index.answer(CHEAP)))).isEmpty();
+
+        node.register(2, named("acme", "offer", 1));
+
+        assertThat(ports(inference.await(index.answer(CHEAP)))).containsExactly(2);
+    }
+
+    @Test
+    void answerIsStaleWhileANeededRecordCannotBeRead() {
+        node.register(1, named("acme", "offer", 1));
+        LiveQuery live = inference.follow(CHEAP);
+        node.lacksRecords = true;
+        node.register(2, named("globex", "offer", 2));
+        inference.timer.run(SETTLED);
+        assertThat(answer(live)).matches(found -> found.degraded() && ports(found).equals(List.of(1)));
+
+        node.lacksRecords = false;
+        inference.timer.run(SETTLED);
+
+        assertThat(answer(live)).matches(found -> !found.degraded() && ports(found).equals(List.of(1, 2)));
+    }
+
+    @Test
+    void hostsThatAgreeCostNoFurtherRequest() {
+        Set<List<String>> watches = new HashSet<>();
+        node.onWatchResponse = (tags, peers) -> watches.add(tags);
+        for (int i = 0; i < 100; i++) {
+            node.register(i + 1, named("p" + i, i % 2 == 0 ? "offer" : "offer" + i, 1));
+        }
+        node.register(200, fact(":plain a :payment"), fact(":plain :offers :other"), fact(":other :fee 1"));
+
+        assertThat(ports(answer(inference.follow(CHEAP)))).hasSize(101);
+
+        assertThat(watches).hasSize(1);
+        assertThat(node.recordReads).isZero();
+        assertThat(inference.runsStarted).isOne();
+    }
+
+    @Test
+    void newHostWithOtherPlainTagsNeverGetsTheCallsOfItsProvider() {
+        inference.queryTime = Duration.ofMillis(200);
+        node.register(1, provider("acme", 1));
+        AtomicReference<LiveQuery.Update> calls = inference.watch(FAST);
+
+        node.register(2, provider("acme", 9));
+
+        inference.throughout(SETTLED, () -> assertThat(ports(calls.get().answer())).containsExactly(1));
+    }
+
+    @Test
+    void selectorThatJoinsARunningCopyWaitsForTheHostsOfItsFacts() {
+        node.register(1, provider("acme", 1));
+        node.register(2, provider("acme", 9));
+        node.register(3, TestShop.offer("globex", 1));
+        inference.follow(selector("{ ?provider a :card }"));
+        node.watchLag = () -> Duration.ofMillis(300);
+
+        assertThat(ports(answer(inference.follow(FAST)))).containsExactly(1);
+    }
+
+    @Test
+    void anotherHostsTagAboutAProviderCountsOnlyThroughItsOriginalIri() {
+        node.register(1, TestShop.offer("acme", 1));
+        node.register(2, fact(":acme :auditedBy :auditor"));
+        String link = "<http://www.w3.org/ns/prov#specializationOf>";
+
+        assertThat(ports(answer(inference.follow(selector("{ ?provider :auditedBy [] }"))))).isEmpty();
+        assertThat(ports(answer(inference.follow(selector("{ ?provider " + link + "/:auditedBy [] }"))))).containsExactly(1);
+    }
+
+    @Test
+    void answerSaysIfTooManyStatementsCanBeDisputed() {
+        node.register(1, Stream.concat(Stream.of(fact(":acme a :payment")), IntStream.range(0, 5_000).mapToObj(i -> fact(":acme :settlementDays " + i)))
+                .toArray(String[]::new));
+
+        assertThat(answer(inference.follow(FAST)))
+                .matches(found -> ports(found).equals(List.of(1)) && found.diagnostics().toString().contains("more than 5000"));
+    }
+}
