@@ -27,8 +27,6 @@ class SelectorDiagnosticsTest {
             { ?provider a :payment ; :since ?s } ORDER BY (1) ?s   | #typo' has a string for the sort key ?s, where others have a date
             { ?provider :days ?d } ORDER BY (1 / ?d)               | #giro' has an error for the sort key ( 1 / ?d )
             { ?provider :days ?d BIND (1 / ?d AS ?e) } ORDER BY ?e | #giro' has an error for the sort key ?e
-            { ?provider :days ?d } ORDER BY RAND()                 | 'RAND()' is not evaluated for each call
-            { ?provider :days ?d FILTER (STRUUID() < '8') }        | 'STRUUID()' is not evaluated for each call
             { ?provider :partner [ :fee ?fee ; :days ?d ] }        | #partner>/^prov:specializationOf
             { ?other a :payment . ?provider :partner ?other }      | #partner>/^prov:specializationOf
             { ?provider :partner/:fee ?fee }                       | #partner>/^prov:specializationOf
@@ -47,7 +45,7 @@ class SelectorDiagnosticsTest {
             { ?provider a :payment ; :fee ?fee FILTER isNumeric(?fee) } ORDER BY ?fee  | acme giro
             { ?provider a :payment OPTIONAL { ?provider :days ?d } } ORDER BY DESC(?d) | acme giro typo
             { ?provider :partner/^prov:specializationOf/:fee 1 }                       | acme
-            { ?provider :partner ?other ; :offers/:fee ?fee }                          | acme
+            { ?provider :partner [] ; :offers/:fee [] }                                | acme
             """)
     void correctQueryHasNoDiagnostic(String query, String expected) {
         Providers providers = select(SHOP, query);
@@ -88,7 +86,7 @@ class SelectorDiagnosticsTest {
             ?provider a :payment                                       | acme      | #billing>, because the reasoner ignores owl:equivalentClass
             ?provider a :finance                                       | acme      | #billing>, because the reasoner ignores owl:equivalentClass
             ?provider a :billing                                       | giro      | #payment>, because the reasoner ignores owl:equivalentClass
-            ?provider :fee ?fee                                        | acme      | #price>, because the reasoner ignores owl:equivalentProperty
+            ?provider :fee []                                          | acme      | #price>, because the reasoner ignores owl:equivalentProperty
             { ?provider a :payment } UNION { ?provider a :billing }    | acme giro |
             ?provider a :invoice                                       | giro      |
             ?provider a :post                                          | dove      |

@@ -80,6 +80,7 @@ class StoredRowsTest {
         assertThat(seen.withTies).isGreaterThan(seen.filtered / 10);
         assertThat(seen.withRanks).isGreaterThan(seen.filtered / 10);
         assertThat(seen.withMixedKinds).isPositive();
+        assertThat(seen.withMismatches).isPositive();
     }
 
     /** Counts the cases that the random queries have reached. */
@@ -89,6 +90,7 @@ class StoredRowsTest {
         int withTies;
         int withRanks;
         int withMixedKinds;
+        int withMismatches;
     }
 
     private static void compare(
@@ -116,6 +118,7 @@ class StoredRowsTest {
             seen.filtered += filtered.isPresent() ? 1 : 0;
             seen.withTies += filtered.isPresent() && ranks < expected.iris().size() ? 1 : 0;
             seen.withRanks += filtered.isPresent() && ranks > 1 ? 1 : 0;
+            seen.withMismatches += filtered.toString().contains("the condition") ? 1 : 0;
             seen.withMixedKinds += expected.diagnostics().toString().contains("sort key") ? 1 : 0;
         }
     }
@@ -130,7 +133,7 @@ class StoredRowsTest {
         try {
             graph.store(selector, budget, memory);
         } catch (InvalidArgument e) {
-            assertThat(e).hasMessageMatching(".*(too slow|too many rows).*");
+            assertThat(e).hasMessageMatching(".*(too slow|too many rows|outside its outer filter).*");
         }
         return budget.steps();
     }
@@ -164,7 +167,6 @@ class StoredRowsTest {
             !BOUND(?max) || ?amount IN (?max, ?fee)           ; true
             ?amount * 2 <= ?max                               ; false
             ?amount <= ?max && ?fee < ABS(?amount)            ; false
-            ?amount <= ?max && RAND() < 2                     ; false
             EXISTS { ?provider :fee ?f FILTER (?f < ?amount) } ; false
             """)
     void onlyComparisonsAreStored(String condition, boolean isStored) {

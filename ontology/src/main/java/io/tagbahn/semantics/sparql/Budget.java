@@ -45,6 +45,9 @@ public final class Budget {
     private final Supplier<RegistryException> timeout;
     private final long endNanos;
 
+    /** What the query's comparisons have met. It is here because every part of a run has the budget. */
+    final Mismatches mismatches = new Mismatches();
+
     private boolean isolatesRows;
     private long steps;
     private long stepsMax = Long.MAX_VALUE;
@@ -104,9 +107,8 @@ public final class Budget {
         PropertyFunctionRegistry.set(context, new PropertyFunctionRegistry());
         QC.setFactory(context, execution -> new BoundedExecutor(execution, this));
         BoundedFunctions functions = new BoundedFunctions(this);
-        MeteredValues values = new MeteredValues(this);
-        RewriteFactory optimizer =
-                where -> operation -> values.metered(optimizers.create(where).rewrite(functions.bound(operation)));
+        RewriteFactory optimizer = where -> operation ->
+                new MeteredValues(this).metered(optimizers.create(where).rewrite(functions.bound(operation)));
         context.set(ARQConstants.sysOptimizerFactory, optimizer);
         return context;
     }

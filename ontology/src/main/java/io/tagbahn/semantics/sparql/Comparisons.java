@@ -1,21 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.sparql;
 
+import io.tagbahn.semantics.sparql.RowOrder.Row;
+import io.tagbahn.semantics.sparql.Watched.Verdict;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.jena.graph.Node;
 import org.apache.jena.sparql.algebra.Op;
+import org.apache.jena.sparql.algebra.OpVars;
 import org.apache.jena.sparql.algebra.op.OpExtend;
 import org.apache.jena.sparql.algebra.op.OpFilter;
 import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.core.VarExprList;
 import org.apache.jena.sparql.engine.binding.Binding;
+import org.apache.jena.sparql.engine.binding.BindingFactory;
 import org.apache.jena.sparql.expr.E_Equals;
 import org.apache.jena.sparql.expr.E_GreaterThan;
 import org.apache.jena.sparql.expr.E_GreaterThanOrEqual;
@@ -65,6 +68,10 @@ final class Comparisons {
     /** A deeper condition stays in the query, because a calling thread may have a small stack. */
     private static final int DEPTH_MAX = 32;
 
+    /** A row for which one of the outer filter's other conditions has a mismatch. */
+    record MismatchedRow(
+            Mismatches.Mismatch mismatch, @Nullable Node provider, List<@Nullable NodeValue> operands) {}
+
     final Set<String> parameters;
 
     /** The variables to which {@link #rest} binds everything else that the conditions read, such as {@code ?max}. */
@@ -73,11 +80,20 @@ final class Comparisons {
     /** The query without the conditions. */
     final Op rest;
 
+    /** The query with the conditions, which notices the same {@link Mismatches} as {@link #testOf}. */
+    final Op whole;
+
     private final List<Expr> conditions = new ArrayList<>();
+    private final Verdict verdict;
+
+    /** Whether the filter sees {@code ?provider}, so that its diagnostic can name a provider. */
+    private boolean seesProvider;
 
     private Comparisons(Op rows, Set<String> parameters) {
         this.parameters = parameters;
-        this.rest = withoutConditions(rows);
+        this.rest = replaceFilter(rows, this::withoutConditions);
+        this.whole = replaceFilter(rows, this::withConditions);
+        this.verdict = new Verdict(sitesOf(conditions), /* isOuter= */ false);
     }
 
     /** @param candidates the variables that only expressions use */
@@ -87,26 +103,67 @@ final class Comparisons {
         return compared.removeAll(new QueryTerms(split.rest).read) ? of(rows, compared) : split;
     }
 
+    static boolean isOperator(Expr expression) {
+        return OPERATORS.contains(expression.getClass());
+    }
+
     /** A filter can be applied after the expressions of {@code SELECT} and {@code ORDER BY}, because they only add variables. */
-    private Op withoutConditions(Op rows) {
+    private static Op replaceFilter(Op rows, Function<OpFilter, Op> replacement) {
         if (rows instanceof OpExtend extend) {
-            return extend.copy(withoutConditions(extend.getSubOp()));
+            return extend.copy(replaceFilter(extend.getSubOp(), replacement));
         }
-        if (!(rows instanceof OpFilter filter)) {
-            return rows;
-        }
-        Op input = withoutConditions(filter.getSubOp());
-        ExprList others = new ExprList();
-        VarExprList bound = new VarExprList();
-        for (Expr condition : ExprList.splitConjunction(filter.getExprs())) {
-            if (fits(condition, DEPTH_MAX) && readsParameter(condition)) {
-                conditions.add(withOperands(condition, bound));
+        return rows instanceof OpFilter filter ? replacement.apply(filter) : rows;
+    }
+
+    private boolean isSplitOff(Expr condition) {
+        return fits(condition instanceof Watched mark ? mark.getArg() : condition, DEPTH_MAX)
+                && readsParameter(condition);
+    }
+
+    /** The comparisons within an operand are evaluated when the rows are stored, where nothing watches them. */
+    private static Expr shallow(Expr condition) {
+        return condition instanceof Watched mark
+                ? new Watched(mark.getArg(), mark.site, /* isDeep= */ false)
+                : condition;
+    }
+
+    private Op withConditions(OpFilter filter) {
+        ExprList all = new ExprList();
+        for (Expr condition : filter.getExprs()) {
+            if (condition instanceof Verdict written) {
+                all.add(new Verdict(written.sites, /* isOuter= */ true));
             } else {
+                all.add(isSplitOff(condition) ? shallow(condition) : condition);
+            }
+        }
+        return OpFilter.filterDirect(all, filter.getSubOp());
+    }
+
+    private Op withoutConditions(OpFilter filter) {
+        seesProvider = OpVars.visibleVars(filter).contains(ProviderQuery.PROVIDER);
+        List<Expr> others = new ArrayList<>();
+        VarExprList bound = new VarExprList();
+        for (Expr condition : filter.getExprs()) {
+            if (isSplitOff(condition)) {
+                conditions.add(withOperands(shallow(condition), bound));
+            } else if (!(condition instanceof Verdict)) {
                 others.add(condition);
             }
         }
-        Op filtered = others.isEmpty() ? input : OpFilter.filterDirect(others, input);
-        return bound.isEmpty() ? filtered : OpExtend.create(filtered, bound);
+        if (conditions.isEmpty()) {
+            return filter;
+        }
+        Op rows = others.isEmpty() ? filter.getSubOp() : OpFilter.filterDirect(new ExprList(others), filter.getSubOp());
+        Verdict verdict = new Verdict(sitesOf(others), /* isOuter= */ true);
+        rows = bound.isEmpty() ? rows : OpExtend.create(rows, bound);
+        return verdict.sites.isEmpty() ? rows : OpFilter.filterDirect(verdict, rows);
+    }
+
+    private static List<Watched.Site> sitesOf(List<Expr> conditions) {
+        return conditions.stream()
+                .filter(Watched.class::isInstance)
+                .map(condition -> ((Watched) condition).site)
+                .toList();
     }
 
     private static boolean fits(Expr expression, int depth) {
@@ -122,7 +179,7 @@ final class Comparisons {
     private Expr withOperands(Expr expression, VarExprList bound) {
         if (expression.isVariable() && readsParameter(expression)) {
             return expression;
-        } else if (OPERATORS.contains(expression.getClass()) && readsParameter(expression)) {
+        } else if (expression instanceof Watched || isOperator(expression)) {
             return copy(expression.getFunction(), argument -> withOperands(argument, bound), new ExprTransformCopy());
         }
         Var operand = Var.alloc(".operand" + operands.size());
@@ -142,6 +199,11 @@ final class Comparisons {
                 new ExprList(operator.getArgs().stream().map(argument).toList()));
     }
 
+    /** Returns whether a row of the outer filter has a provider, or may get one later. */
+    boolean mayHaveProvider(Binding row, Binding values) {
+        return !seesProvider || row.contains(ProviderQuery.PROVIDER) || values.contains(ProviderQuery.PROVIDER);
+    }
+
     List<@Nullable NodeValue> operandsOf(Binding row, Function<Node, NodeValue> parser) {
         List<@Nullable NodeValue> values = new ArrayList<>(operands.size());
         for (Var operand : operands) {
@@ -152,20 +214,22 @@ final class Comparisons {
     }
 
     /** Returns a test of a row's operands, for one thread. ARQ evaluates it, with the same errors as in a filter. */
-    Predicate<List<@Nullable NodeValue>> testOf(Binding values, Budget budget) {
-        return new RowTest(values, new MeteredValues(budget));
+    RowTest testOf(Binding values, Budget budget) {
+        return new RowTest(values, budget);
     }
 
-    private final class RowTest implements Predicate<List<@Nullable NodeValue>> {
+    final class RowTest {
         private final Binding values;
+        private final Mismatches mismatches;
         private final MeteredValues meter;
         private final FunctionEnv environment = new FunctionEnvBase();
         private final List<Expr> bound = new ArrayList<>();
         private List<@Nullable NodeValue> row = List.of();
 
-        RowTest(Binding values, MeteredValues meter) {
+        private RowTest(Binding values, Budget budget) {
             this.values = values;
-            this.meter = meter;
+            this.mismatches = budget.mismatches;
+            this.meter = new MeteredValues(budget);
             conditions.forEach(condition -> bound.add(bind(condition)));
         }
 
@@ -177,8 +241,20 @@ final class Comparisons {
             return values.contains(variable) ? NodeValue.makeNode(values.get(variable)) : new Operand(variable);
         }
 
-        @Override
-        public boolean test(List<@Nullable NodeValue> next) {
+        /** Returns whether a row meets the conditions, and reports its mismatches. */
+        boolean test(Row next) {
+            return passes(next.operands()) && (!mismatches.hasPassed() || judge(next.provider()));
+        }
+
+        /** Reports the mismatches of a row that has one in the rest of the filter, unless a condition rejects it anyway. */
+        void report(MismatchedRow next) {
+            if (passes(next.operands())) {
+                mismatches.report(next.mismatch());
+                judge(next.provider());
+            }
+        }
+
+        private boolean passes(List<@Nullable NodeValue> next) {
             row = next;
             for (Expr condition : bound) {
                 if (!condition.isSatisfied(values, environment)) {
@@ -186,6 +262,12 @@ final class Comparisons {
                 }
             }
             return true;
+        }
+
+        private boolean judge(@Nullable Node provider) {
+            boolean isNamed = provider != null && seesProvider && !values.contains(ProviderQuery.PROVIDER);
+            Binding named = isNamed ? BindingFactory.binding(ProviderQuery.PROVIDER, provider) : BindingFactory.empty();
+            return meter.watcher.judge(verdict, named, environment);
         }
 
         /** Reads a value that is parsed already, whereas ARQ's own variable would parse it for each comparison. */

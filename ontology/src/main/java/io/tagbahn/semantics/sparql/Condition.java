@@ -44,7 +44,9 @@ record Condition(Expr expression, Reads reads) {
     /** Returns the equalities of which one must hold, or nothing if the condition can also hold in another way. */
     List<ExprFunction2> equalities() {
         List<ExprFunction2> equalities = new ArrayList<>();
-        return collect(expression, equalities) ? equalities : List.of();
+        return collect(expression instanceof Watched mark ? mark.getArg() : expression, equalities)
+                ? equalities
+                : List.of();
     }
 
     private static boolean collect(Expr test, List<ExprFunction2> equalities) {

@@ -112,7 +112,7 @@ final class ExactOptimizer implements Rewrite {
     }
 
     private static boolean isMovable(Condition condition) {
-        return condition.reads().isStable();
+        return condition.reads().isStable() && !(condition.expression() instanceof Watched.Verdict);
     }
 
     private Op planBlock(Op block, InputRows input, List<Condition> conditions) {
@@ -340,8 +340,12 @@ final class ExactOptimizer implements Rewrite {
         return expression;
     }
 
+    /** Leaves comparisons alone, so that {@link Mismatches} sees them. */
     private Expr fold(Expr call) {
-        if (call instanceof Unstable || !call.getFunction().getArgs().stream().allMatch(Expr::isConstant)) {
+        if (call instanceof Unstable
+                || call instanceof Watched
+                || Mismatches.isComparison(call)
+                || !call.getFunction().getArgs().stream().allMatch(Expr::isConstant)) {
             return call;
         }
         try {

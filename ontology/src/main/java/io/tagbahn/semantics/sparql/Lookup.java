@@ -2,6 +2,7 @@
 package io.tagbahn.semantics.sparql;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -62,7 +63,14 @@ record Lookup(Triple pattern, Var variable, List<Expr> keys, boolean isByValue) 
         return key.isConstant() && key.getConstant().isIRI();
     }
 
-    static boolean isIriOrString(Expr key) {
+    /** Returns whether a key is an IRI, or a string that causes no {@link Mismatches}. */
+    static boolean isIriOrText(Expr key) {
+        return isIri(key)
+                || (isIriOrString(key)
+                        && Mismatches.spelledBy(key.getConstant().getString()).isEmpty());
+    }
+
+    private static boolean isIriOrString(Expr key) {
         return isIri(key)
                 || (key.isConstant()
                         && NodeUtils.isSimpleString(key.getConstant().asNode()));
@@ -83,6 +91,7 @@ record Lookup(Triple pattern, Var variable, List<Expr> keys, boolean isByValue) 
     /** Returns terms that no triple matches twice, or empty if a key has equal values that the graph would not find. */
     private Optional<Set<Node>> termsFor(Binding row, ExecutionContext execution) {
         Set<Node> terms = new LinkedHashSet<>();
+        Set<Object> spelled = new HashSet<>();
         for (Expr key : keys) {
             Node term =
                     key.isVariable() ? row.get(key.asVar()) : key.getConstant().asNode();
@@ -93,6 +102,10 @@ record Lookup(Triple pattern, Var variable, List<Expr> keys, boolean isByValue) 
             if (term.isLiteral() && isByValue) {
                 // This finds the equal values of all types that are derived from xsd:string.
                 terms.add(NodeFactory.createLiteralDT(collapse(term.getLiteralLexicalForm()), XSDDatatype.XSDtoken));
+                // The condition rejects this, but with a diagnostic.
+                Mismatches.spelledBy(term.getLiteralLexicalForm())
+                        .filter(value -> spelled.add(value.getIndexingValue()))
+                        .ifPresent(terms::add);
             }
         }
         return Optional.of(terms);

@@ -43,6 +43,10 @@ import org.apache.jena.sparql.function.FunctionEnv;
 final class MeteredValues extends ExprTransformCopy {
 
     private final Budget budget;
+
+    /** Watches the comparisons of the expressions that this object meters. */
+    final Mismatches.Watcher watcher;
+
     /** Nesting depth of the functions that are being evaluated. */
     private int depth;
     /** Total length of the arguments evaluated so far for those functions. */
@@ -50,6 +54,7 @@ final class MeteredValues extends ExprTransformCopy {
 
     MeteredValues(Budget budget) {
         this.budget = budget;
+        this.watcher = budget.mismatches.new Watcher();
     }
 
     /** Apply after the optimizer, which would not recognize a metered function. */
@@ -59,11 +64,17 @@ final class MeteredValues extends ExprTransformCopy {
 
     @Override
     public Expr transform(ExprFunction0 function) {
-        return new Metered(super.transform(function), false);
+        return function instanceof Watched.Verdict verdict
+                ? watcher.watch(verdict)
+                : new Metered(super.transform(function), false);
     }
 
     @Override
     public Expr transform(ExprFunction1 function, Expr argument) {
+        if (function instanceof Watched mark) {
+            Expr checked = watcher.watch(mark, argument);
+            return mark.site.isCondition ? checked : new Metered(checked, false);
+        }
         // Jena retains the labels passed to BNODE.
         boolean remembers = function.getFunctionSymbol().getSymbol().equalsIgnoreCase("bnode");
         return new Metered(super.transform(function, remembers ? retained(argument) : argument), false);
@@ -161,7 +172,7 @@ final class MeteredValues extends ExprTransformCopy {
     }
 
     /** Meters the result of a function. */
-    private final class Metered extends ExprFunction1 {
+    final class Metered extends ExprFunction1 {
         private final boolean isRetained;
 
         Metered(Expr function, boolean isRetained) {

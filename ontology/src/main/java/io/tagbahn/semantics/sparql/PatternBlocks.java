@@ -215,7 +215,7 @@ final class PatternBlocks {
             Expr variable = isFirst ? equality.getArg1() : equality.getArg2();
             if (!variable.isVariable()
                     || !scopes.of(variable.asVar()).isWithin(unknown)
-                    || !Lookup.isIriOrString(isFirst ? equality.getArg2() : equality.getArg1())) {
+                    || !Lookup.isIriOrText(isFirst ? equality.getArg2() : equality.getArg1())) {
                 return List.of();
             }
             byVariable.merge(variable.asVar(), equality, E_LogicalOr::new);

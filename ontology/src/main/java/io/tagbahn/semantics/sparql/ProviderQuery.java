@@ -6,9 +6,11 @@ import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Term;
 import io.tagbahn.semantics.rules.PredicateSet;
+import io.tagbahn.semantics.sparql.Comparisons.MismatchedRow;
 import io.tagbahn.semantics.sparql.RowOrder.Group;
 import io.tagbahn.semantics.sparql.RowOrder.Row;
 import io.tagbahn.text.Suggestions;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,12 +51,16 @@ public final class ProviderQuery {
 
     static final Var PROVIDER = Var.alloc("provider");
 
+    /** The most variables without a value that the diagnostics of one answer name. */
+    private static final int SINGLETONS_MAX = 5;
+
     private final PrefixMapping prefixes;
     private final QueryTerms terms;
     private final List<FollowedLink> links;
     private final List<ProviderPattern> providerPatterns;
     private final RequiredPatterns required;
     private final int limit;
+    private final List<Var> singletons;
     private final Op algebra;
     private final RowOrder order;
     private final Comparisons comparisons;
@@ -80,21 +86,29 @@ public final class ProviderQuery {
         this.required = new RequiredPatterns(whole, PROVIDER);
         this.prefixes = query.getPrefixMapping();
         this.limit = query.hasLimit() ? (int) Math.min(query.getLimit(), Integer.MAX_VALUE) : Integer.MAX_VALUE;
+        this.singletons = query.isQueryResultStar() ? List.of() : terms.singletons();
         Op rows = query.hasLimit() || query.hasOffset() ? ((Op1) whole).getSubOp() : whole;
         Op unprojected = query.isDistinct() || query.isReduced() ? ((Op1) rows).getSubOp() : rows;
         unprojected = query.isQueryResultStar() ? unprojected : ((Op1) unprojected).getSubOp();
         Op unsorted = query.hasOrderBy() ? ((OpOrder) unprojected).getSubOp() : unprojected;
         List<SortCondition> written = query.hasOrderBy() ? query.getOrderBy() : List.of();
         this.order = new RowOrder(
-                unsorted,
+                Watched.all(unsorted, prefixes),
                 query.hasOrderBy() ? ((OpOrder) unprojected).getConditions() : List.of(),
                 written.stream()
                         .map(key -> ExprUtils.fmtSPARQL(key.getExpression()))
                         .toList());
-        this.algebra = query.hasOrderBy() ? order.rows : rows;
-        Set<String> parameters = new HashSet<>(terms.randomFunctions.isEmpty() ? terms.read : Set.of());
+        Set<String> parameters = new HashSet<>(terms.read);
         parameters.removeIf(this::isSetByQuery);
         this.comparisons = Comparisons.of(order.rows, parameters);
+        this.algebra = query.hasOrderBy() ? comparisons.whole : replace(rows, unsorted, comparisons.whole);
+    }
+
+    /** Replaces what some solution modifiers read. */
+    private static Op replace(Op modifiers, Op input, Op replacement) {
+        return modifiers.equals(input)
+                ? replacement
+                : ((Op1) modifiers).copy(replace(((Op1) modifiers).getSubOp(), input, replacement));
     }
 
     private static void require(boolean condition, String reason) {
@@ -184,18 +198,33 @@ public final class ProviderQuery {
      * Returns the distinct values of {@code ?provider} in the query's order, each with its rank. Providers that tie have the same
      * rank, and are sorted by IRI, so that all callers agree.
      *
-     * @param warnings receives the reasons why the order may not be what the query's author meant
+     * @param warnings receives the reasons why the answer may not be what the query's author meant
      */
     public Map<Node, Integer> run(QueriedGraph graph, Binding values, Budget budget, Consumer<Diagnostic> warnings) {
-        terms.randomFunctions.forEach(
-                function -> warnings.accept(
-                        Diagnostic.about(
-                                function,
-                                "is not evaluated for each call, but only when the facts change; to spread calls, remove LIMIT or ask for ties")));
+        budget.mismatches.divertOuterRows((mismatch, row) -> {
+            if (comparisons.mayHaveProvider(row, values)) {
+                budget.mismatches.report(mismatch);
+            }
+        });
         List<Group> groups = evaluate(
                 algebra, graph, values, budget, NodeValue::makeNode, (provider, row) -> new Row(provider, List.of()));
         order.warnings(groups).forEach(warnings);
+        warnOfMismatches(singletons, values, budget, warnings);
         return RowOrder.ranks(order.sort(groups), row -> true);
+    }
+
+    static void warnOfMismatches(List<Var> singletons, Binding values, Budget budget, Consumer<Diagnostic> warnings) {
+        budget.mismatches.diagnostic().ifPresent(warnings);
+        int named = 0;
+        for (Var variable : singletons) {
+            if (!values.contains(variable) && named++ < SINGLETONS_MAX) {
+                String text = "the variable " + variable + " has no value and occurs only once, so it matches anything;"
+                        + " bind a value to it, or write [] in its place";
+                // A caller also runs its selector as it is before each call adds the values, and must not log that.
+                warnings.accept(
+                        values.isEmpty() ? Diagnostic.hint(text) : Diagnostic.doubtful(variable.toString(), text));
+            }
+        }
     }
 
     /** Returns the variables that only the outer filter compares. The result of {@link #store} serves all of their values. */
@@ -207,13 +236,25 @@ public final class ProviderQuery {
     public StoredRows store(QueriedGraph graph, Binding values, Budget budget, long rowsMax, long bytesMax) {
         RowMemory memory = new RowMemory(budget, rowsMax, bytesMax);
         boolean isProviderComputed = terms.assigned.contains(PROVIDER.getName());
+        List<MismatchedRow> mismatched = new ArrayList<>();
+        budget.mismatches.divertOuterRows((mismatch, row) -> {
+            if (comparisons.mayHaveProvider(row, values)) {
+                memory.addRow(comparisons.operands.size());
+                mismatched.add(
+                        new MismatchedRow(mismatch, row.get(PROVIDER), comparisons.operandsOf(row, memory::keep)));
+            }
+        });
         List<Group> groups = evaluate(comparisons.rest, graph, values, budget, memory::keep, (provider, row) -> {
             memory.addRow(comparisons.operands.size() + order.keyCount());
             return new Row(
                     isProviderComputed ? memory.keep(provider).asNode() : provider,
                     comparisons.operandsOf(row, memory::keep));
         });
-        return new StoredRows(comparisons, order, groups, memory.bytes());
+        // Whether a run meets such a mismatch depends on the rows that its conditions let through.
+        require(
+                budget.mismatches.diagnostic().isEmpty(),
+                "has a mismatch outside its outer filter, so its rows are not stored");
+        return new StoredRows(comparisons, order, groups, mismatched, singletons, memory.bytes());
     }
 
     /** @param rowOf creates the row for a provider from its binding */

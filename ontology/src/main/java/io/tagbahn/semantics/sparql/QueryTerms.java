@@ -3,10 +3,12 @@ package io.tagbahn.semantics.sparql;
 
 import io.tagbahn.model.InvalidArgument;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
@@ -18,6 +20,7 @@ import org.apache.jena.sparql.algebra.op.OpGraph;
 import org.apache.jena.sparql.algebra.op.OpGroup;
 import org.apache.jena.sparql.algebra.op.OpOrder;
 import org.apache.jena.sparql.algebra.op.OpPath;
+import org.apache.jena.sparql.algebra.op.OpProject;
 import org.apache.jena.sparql.algebra.op.OpSequence;
 import org.apache.jena.sparql.algebra.op.OpTable;
 import org.apache.jena.sparql.algebra.walker.Walker;
@@ -64,8 +67,11 @@ final class QueryTerms extends OpVisitorBase {
     /** The triple patterns, and the steps of the paths. */
     final List<Triple> steps = new ArrayList<>();
 
-    /** The functions whose result differs from run to run. */
-    final Set<String> randomFunctions = new TreeSet<>();
+    /** How often each variable is the subject or object of a pattern. */
+    private final Map<String, Integer> occurrences = new TreeMap<>();
+
+    /** The variables that are selected or grouped by, and those that stand for a predicate. */
+    private final Set<String> otherwiseUsed = new HashSet<>();
 
     final QueriedPredicates predicates = new QueriedPredicates();
 
@@ -89,14 +95,44 @@ final class QueryTerms extends OpVisitorBase {
                         "query",
                         "NOW() is not supported, because a query runs again only when the facts change;"
                                 + " bind the time to a variable instead");
-            } else if (function instanceof E_Random || function instanceof E_UUID || function instanceof E_StrUUID) {
-                randomFunctions.add(function.getFunctionSymbol().getSymbol().toUpperCase(Locale.ROOT) + "()");
+            } else if (function instanceof E_Random) {
+                throw new InvalidArgument(
+                        "query",
+                        "RAND() is not supported, because a query runs again only when the facts change;"
+                                + " to spread calls, remove LIMIT or ask for ties");
+            } else if (function instanceof E_UUID || function instanceof E_StrUUID) {
+                throw new InvalidArgument(
+                        "query",
+                        (function instanceof E_UUID ? "UUID()" : "STRUUID()")
+                                + " is not supported, because a query runs again only when the facts change;"
+                                + " bind a value to a variable instead");
             }
         }
     };
 
     QueryTerms(Op algebra) {
         Walker.walk(algebra, this, expressions);
+    }
+
+    /**
+     * Returns the variables that occur only as one subject or object, and are not selected. A name that starts with "any" or an
+     * underscore says that this is intended.
+     */
+    List<Var> singletons() {
+        return occurrences.entrySet().stream()
+                .filter(variable -> variable.getValue() == 1)
+                .map(Map.Entry::getKey)
+                .filter(name -> !read.contains(name) && !assigned.contains(name) && !otherwiseUsed.contains(name))
+                .filter(name -> !name.startsWith("any") && !name.startsWith("_"))
+                .map(Var::alloc)
+                .toList();
+    }
+
+    private void noteEnd(Node term) {
+        note(term, matched);
+        if (Var.isNamedVar(term)) {
+            occurrences.merge(term.getName(), 1, Integer::sum);
+        }
     }
 
     private void note(Node term, Set<String> variables) {
@@ -112,9 +148,10 @@ final class QueryTerms extends OpVisitorBase {
         for (Triple pattern : patterns.getPattern()) {
             steps.add(pattern);
             predicates.add(pattern);
-            note(pattern.getSubject(), matched);
+            noteEnd(pattern.getSubject());
             note(pattern.getPredicate(), matched);
-            note(pattern.getObject(), matched);
+            note(pattern.getPredicate(), otherwiseUsed);
+            noteEnd(pattern.getObject());
             if (pattern.getPredicate().equals(RDF.Nodes.type)) {
                 classes.add(pattern.getObject());
             }
@@ -129,9 +166,9 @@ final class QueryTerms extends OpVisitorBase {
     @Override
     public void visit(OpPath path) {
         predicates.add(path.getTriplePath());
-        note(path.getTriplePath().getSubject(), matched);
+        noteEnd(path.getTriplePath().getSubject());
         notePath(path.getTriplePath().getPath());
-        note(path.getTriplePath().getObject(), matched);
+        noteEnd(path.getTriplePath().getObject());
         noteSteps(
                 path.getTriplePath().getSubject(),
                 path.getTriplePath().getPath(),
@@ -189,7 +226,13 @@ final class QueryTerms extends OpVisitorBase {
     }
 
     @Override
+    public void visit(OpProject select) {
+        select.getVars().forEach(variable -> note(variable, otherwiseUsed));
+    }
+
+    @Override
     public void visit(OpGroup group) {
+        group.getGroupVars().getVars().forEach(variable -> note(variable, otherwiseUsed));
         group.getGroupVars().forEachExpr((variable, expression) -> {
             note(variable, assigned);
             Walker.walk(expression, this, expressions);

@@ -3,6 +3,7 @@ package io.tagbahn.semantics.sparql;
 
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Diagnostic;
+import io.tagbahn.semantics.sparql.Comparisons.MismatchedRow;
 import io.tagbahn.semantics.sparql.RowOrder.Group;
 import io.tagbahn.semantics.sparql.RowOrder.Row;
 import java.util.ArrayList;
@@ -11,9 +12,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.jena.graph.Node;
+import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.engine.binding.Binding;
-import org.apache.jena.sparql.expr.NodeValue;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of a query without its {@link Comparisons}, from which any values of the compared parameters can select. Immutable and
@@ -32,18 +32,28 @@ public final class StoredRows {
     private final boolean isSorted;
     private final boolean hasWarnings;
     private final List<Group> groups;
+    private final List<MismatchedRow> mismatched;
+    private final List<Var> singletons;
     private final long operands;
     private final long bytes;
 
-    StoredRows(Comparisons comparisons, RowOrder order, List<Group> unsorted, long bytes) {
+    StoredRows(
+            Comparisons comparisons,
+            RowOrder order,
+            List<Group> unsorted,
+            List<MismatchedRow> mismatched,
+            List<Var> singletons,
+            long bytes) {
         this.comparisons = comparisons;
         this.order = order;
         this.isSorted = order.isTotal(unsorted);
         this.hasWarnings = !order.warnings(unsorted).isEmpty();
         this.groups = isSorted ? order.sort(unsorted) : unsorted;
         this.operands =
-                unsorted.stream().mapToLong(group -> group.rows().size()).sum()
+                (unsorted.stream().mapToLong(group -> group.rows().size()).sum() + mismatched.size())
                         * Math.max(1, comparisons.operands.size());
+        this.mismatched = mismatched;
+        this.singletons = singletons;
         this.bytes = bytes;
     }
 
@@ -62,8 +72,14 @@ public final class StoredRows {
 
     /** Returns what {@link ProviderQuery#run} would return for these values. */
     public Map<Node, Integer> select(Binding values, Budget budget, Consumer<Diagnostic> warnings) {
-        Predicate<List<@Nullable NodeValue>> test = comparisons.testOf(values, budget);
-        Predicate<Row> isWanted = row -> test.test(row.operands());
+        Comparisons.RowTest test = comparisons.testOf(values, budget);
+        mismatched.forEach(test::report);
+        Map<Node, Integer> ranks = rank(test::test, warnings);
+        ProviderQuery.warnOfMismatches(singletons, values, budget, warnings);
+        return ranks;
+    }
+
+    private Map<Node, Integer> rank(Predicate<Row> isWanted, Consumer<Diagnostic> warnings) {
         if (isSorted && !hasWarnings) {
             return RowOrder.ranks(groups, isWanted);
         }
