@@ -120,8 +120,8 @@ record Lookup(Triple pattern, Var variable, List<Expr> keys, boolean isByValue) 
     private boolean findsStrings(ExecutionContext execution) {
         DatasetGraph dataset = execution.getDataset();
         return isByValue
-                || !(dataset instanceof DynamicDatasets.DynamicDatasetGraph)
-                        && Objects.equals(execution.getActiveGraph(), dataset.getDefaultGraph());
+                || (!(dataset instanceof DynamicDatasets.DynamicDatasetGraph)
+                        && Objects.equals(execution.getActiveGraph(), dataset.getDefaultGraph()));
     }
 
     private Graph having(Set<Node> terms, Graph graph) {
