@@ -248,7 +248,7 @@ final class PatternBlocks {
         Variables all = variablesOf(patterns);
         List<Triple> remaining = new ArrayList<>(patterns);
         List<Condition> pending = new ArrayList<>(conditions);
-        Map<Condition, List<ExprFunction2>> equalities = new IdentityHashMap<>();
+        IdentityHashMap<Condition, List<ExprFunction2>> equalities = new IdentityHashMap<>();
         pending.forEach(condition -> equalities.put(condition, condition.equalities()));
         long choices = (long) patterns.size()
                 * patterns.size()
@@ -287,7 +287,7 @@ final class PatternBlocks {
             List<Triple> patterns,
             InputRows rows,
             List<Condition> conditions,
-            Map<Condition, List<ExprFunction2>> equalities) {
+            IdentityHashMap<Condition, List<ExprFunction2>> equalities) {
         Predicate<Var> isKnown = variable -> scopes.of(variable).overlaps(rows.possible());
         Step best = new Step(patterns.get(0), null, null, Double.POSITIVE_INFINITY);
         for (Triple pattern : patterns) {

@@ -101,7 +101,7 @@ final class Scopes {
     }
 
     private final Map<Node, Variables> variables = new HashMap<>();
-    private final Map<Op, Scope> scopes = new IdentityHashMap<>();
+    private final IdentityHashMap<Op, Scope> scopes = new IdentityHashMap<>();
 
     /** Returns the set of one variable, or the empty set for a constant. */
     Variables of(Node term) {
