@@ -1971,7 +1971,7 @@ class ToTagsResult(object):
     """
     Attributes:
      - tags: Register all of them, unchanged.
-     - warnings: Human-readable warnings about statements that are shared or left out, and about likely mistakes.
+     - warnings: Human-readable warnings about statements that are left out, and about likely mistakes.
 
     """
     thrift_spec = None

@@ -292,7 +292,7 @@ struct ToTagsQuery {
 struct ToTagsResult {
   /** Register all of them, unchanged. */
   1: required list<string> tags
-  /** Human-readable warnings about statements that are shared or left out, and about likely mistakes. */
+  /** Human-readable warnings about statements that are left out, and about likely mistakes. */
   2: required list<string> warnings
 }
 

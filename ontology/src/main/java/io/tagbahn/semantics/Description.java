@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * <p>A description owns its provider, its blank nodes and its relative IRIs. Their IRIs become the provider's IRI followed
  * by a digest of the content, so replicas share their tags, and the facts of one version never select another. A reasoner
  * {@linkplain Reasoning#withTags that reads tags} reads the owned statements all together or not at all. Statements about other
- * IRIs are shared with the namespace.
+ * IRIs count for this description, and for the hosts that say nothing about those resources.
  *
  * <p>Axioms are left out. The registry refuses the {@link #tags} if they would match more with such an axiom than they do with its
  * ontologies.
@@ -239,7 +239,7 @@ public final class Description {
         return provider;
     }
 
-    /** Returns warnings about shared statements, axioms and likely mistakes. They have already been logged. */
+    /** Returns warnings about axioms and likely mistakes. They have already been logged. */
     public List<String> warnings() {
         return warnings;
     }

@@ -6,6 +6,7 @@ import static io.tagbahn.semantics.TestFacts.select;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.Diagnostics;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.jena.query.ARQ;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +28,6 @@ class SelectorDiagnosticsTest {
             { ?provider a :payment ; :since ?s } ORDER BY (1) ?s   | #typo' has a string for the sort key ?s, where others have a date
             { ?provider :days ?d } ORDER BY (1 / ?d)               | #giro' has an error for the sort key ( 1 / ?d )
             { ?provider :days ?d BIND (1 / ?d AS ?e) } ORDER BY ?e | #giro' has an error for the sort key ?e
-            { ?provider :partner [ :fee ?fee ; :days ?d ] }        | #partner>/^prov:specializationOf
-            { ?other a :payment . ?provider :partner ?other }      | #partner>/^prov:specializationOf
-            { ?provider :partner/:fee ?fee }                       | #partner>/^prov:specializationOf
-            { ?provider :partner+ ?other }                         | #partner>/^prov:specializationOf
-            { ?provider ^:partner [] ; :fee ?fee }                 | #partner>/^prov:specializationOf
             """)
     void callersAreWarned(String query, String warning) {
         assertThat(Diagnostics.from(select(SHOP, query).diagnostics()).termWarnings())
@@ -45,6 +41,7 @@ class SelectorDiagnosticsTest {
             { ?provider a :payment ; :fee ?fee FILTER isNumeric(?fee) } ORDER BY ?fee  | acme giro
             { ?provider a :payment OPTIONAL { ?provider :days ?d } } ORDER BY DESC(?d) | acme giro typo
             { ?provider :partner/^prov:specializationOf/:fee 1 }                       | acme
+            { ?provider :partner/:fee 1 }                                              | acme
             { ?provider :partner [] ; :offers/:fee [] }                                | acme
             """)
     void correctQueryHasNoDiagnostic(String query, String expected) {
@@ -56,42 +53,14 @@ class SelectorDiagnosticsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            FILTER NOT EXISTS { ?provider :suspended true }                        | acme giro | true
-            MINUS { ?provider :suspended true }                                    | acme giro | true
-            OPTIONAL { ?provider :suspended ?flag } FILTER (!BOUND(?flag))         | acme giro | true
-            FILTER NOT EXISTS { :audit :blocks ?provider }                         | acme giro | true
-            FILTER NOT EXISTS { ?provider prov:specializationOf/:suspended true }  | giro      | false
-            FILTER NOT EXISTS { ?provider prov:specializationOf?/:suspended true } | giro      | false
-            FILTER NOT EXISTS { :audit :blocks/^prov:specializationOf? ?provider } | giro      | false
-            FILTER NOT EXISTS { ?provider :suspended false }                       | acme giro | false
-            """)
-    void patternThatMatchesOnlyTheOriginalIriCausesAWarning(String pattern, String expected, boolean isWarned) {
-        Ontology operations = TestOntologies.turtle(
-                "@prefix : <https://shop.example/ns#> . :acme a :payment ; :suspended true . :audit :blocks :acme .");
-        FactGraph graph = TestFacts.graphOf(
-                Reasoning.rdfs(),
-                List.of(operations),
-                List.of(":acme a :payment ; :fee 1 .", ":giro a :payment ; :fee 2 ."));
-
-        Providers providers = select(graph, "{ ?provider a :payment ; :fee ?fee " + pattern + " }");
-
-        assertThat(String.join(" ", names(providers))).isEqualTo(expected);
-        assertThat(Diagnostics.from(providers.diagnostics()).termWarnings())
-                .hasSize(isWarned ? 1 : 0)
-                .allMatch(warning -> warning.contains("prov:specializationOf"));
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
             ?provider a :payment                                       | acme      | #billing>, because the reasoner ignores owl:equivalentClass
             ?provider a :finance                                       | acme      | #billing>, because the reasoner ignores owl:equivalentClass
             ?provider a :billing                                       | giro      | #payment>, because the reasoner ignores owl:equivalentClass
-            ?provider :fee []                                          | acme      | #price>, because the reasoner ignores owl:equivalentProperty
             { ?provider a :payment } UNION { ?provider a :billing }    | acme giro |
             ?provider a :invoice                                       | giro      |
             ?provider a :post                                          | dove      |
             """)
-    void equivalenceThatHidesAProviderCausesAWarning(String pattern, String expected, @Nullable String warning) {
+    void equivalenceThatAUsersRulesIgnoreCausesAWarning(String pattern, String expected, @Nullable String warning) {
         List<Ontology> shop = List.of(TestOntologies.turtle("""
                 @prefix : <https://shop.example/ns#> .
                 :payment rdfs:subClassOf :finance ; owl:equivalentClass :charging .
@@ -103,7 +72,9 @@ class SelectorDiagnosticsTest {
         List<String> descriptions =
                 List.of(":acme a :payment ; :fee 1 .", ":giro a :invoice ; :price 2 .", ":dove a :post, :mail .");
 
-        Providers providers = select(TestFacts.graphOf(Reasoning.rdfs(), shop, descriptions), "{" + pattern + "}");
+        Reasoning rules = Reasoning.rules("shop.rules", "@include <RDFS> .".getBytes(StandardCharsets.UTF_8));
+
+        Providers providers = select(TestFacts.graphOf(rules, shop, descriptions), "{" + pattern + "}");
 
         assertThat(String.join(" ", names(providers))).isEqualTo(expected);
         assertThat(providers.diagnostics())

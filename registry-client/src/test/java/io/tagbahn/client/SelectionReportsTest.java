@@ -122,7 +122,8 @@ final class SelectionReportsTest {
         Registration both = deployPlain(1, fast, euro);
         Registration slow = deployPlain(2, TestShop.fact(":acme :settlementDays 9"), euro);
         Registration dollars = deployPlain(3, fast, TestShop.fact(":acme :accepts :USD"));
-        SparqlSelector selector = TestShop.selector("{ ?provider :accepts :EUR ; :settlementDays ?d FILTER (?d <= 2) }");
+        SparqlSelector selector =
+                TestShop.selector("{ ?provider :accepts :EUR ; :settlementDays ?d FILTER (?d <= 2) }");
         runJob(0, index -> assertThat(TestShop.ports(index.select(selector))).containsExactly(1));
 
         assertThat(drain(both).strandedCallers()).hasSize(1);
@@ -138,7 +139,8 @@ final class SelectionReportsTest {
         List<Registration> versions = Stream.of(1, 9)
                 .map(fee -> operator.register(
                         SimulatedClient.instance("acme", fee),
-                        Description.read("acme.ttl", utf8(":acme a :card ; :offers :offer . :offer :fee " + fee + " .")).tags()))
+                        Description.read("acme.ttl", utf8(":acme a :card ; :offers :offer . :offer :fee " + fee + " ."))
+                                .tags()))
                 .toList();
         runJob(0, index -> index.select(TestShop.selector("{ ?provider :offers/:fee ?fee FILTER (?fee <= 2) }")));
 
@@ -146,7 +148,7 @@ final class SelectionReportsTest {
         assertThat(drain(versions.get(1)).isSafe()).isTrue();
     }
 
-@Test
+    @Test
     void lastHostThatChangedItsDescriptionSinceTheReportIsADoubt() {
         Registration first = deploy("acme", 1, 1);
         runJob(0, index -> index.discover(FAST_PAYMENT));
@@ -328,10 +330,12 @@ final class SelectionReportsTest {
     private Registration deployPlain(int port, String... facts) {
         return operator.register(
                 SimulatedClient.instance("acme", port),
-                Stream.concat(Stream.of(TestShop.fact(":acme a :card")), Stream.of(facts)).map(io.tagbahn.model.Tag::parse).toList());
+                Stream.concat(Stream.of(TestShop.fact(":acme a :card")), Stream.of(facts))
+                        .map(io.tagbahn.model.Tag::parse)
+                        .toList());
     }
 
-private ChangeVerdict drain(Registration... hosts) {
+    private ChangeVerdict drain(Registration... hosts) {
         var action = new InstanceChange.SetStatus(InstanceStatus.DRAINING, Optional.empty());
         return operator.inventory()
                 .change(

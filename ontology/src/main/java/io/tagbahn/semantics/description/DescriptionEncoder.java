@@ -208,7 +208,7 @@ public final class DescriptionEncoder {
         return new Encoded(
                 generated,
                 tags(provider, generated, statements, nodes),
-                warnings(provider),
+                warnings(),
                 SourceStatements.of(provider, facts, axioms));
     }
 
@@ -295,19 +295,10 @@ public final class DescriptionEncoder {
         }
     }
 
-    private List<String> warnings(Iri provider) {
-        List<Statement> shared =
-                facts.stream().filter(fact -> !isOwned(fact, provider)).toList();
-        List<String> warnings = new ArrayList<>();
-        if (!shared.isEmpty()) {
-            warnings.add(
-                    "statements about other IRIs are shared with every host of the namespace " + example(shared)
-                            + "; to keep them to this description, use a blank node or a relative IRI such as <#plan>, without @base");
-        }
-        if (!axioms.isEmpty()) {
-            warnings.add("axioms are left out " + example(axioms) + "; upload them in an ontology");
-        }
-        return warnings;
+    private List<String> warnings() {
+        return axioms.isEmpty()
+                ? List.of()
+                : List.of("axioms are left out " + example(axioms) + "; upload them in an ontology");
     }
 
     private static String example(Collection<Statement> statements) {

@@ -22,7 +22,6 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.query.Query;
@@ -56,8 +55,6 @@ public final class ProviderQuery {
 
     private final PrefixMapping prefixes;
     private final QueryTerms terms;
-    private final List<FollowedLink> links;
-    private final List<ProviderPattern> providerPatterns;
     private final RequiredPatterns required;
     private final int limit;
     private final List<Var> singletons;
@@ -77,8 +74,6 @@ public final class ProviderQuery {
                 "an outer OFFSET is not supported; LIMIT already skips the providers that cannot take calls");
         Op whole = Algebra.compile(query);
         this.terms = new QueryTerms(whole);
-        this.providerPatterns = ProviderPattern.among(terms.steps, PROVIDER);
-        this.links = FollowedLink.among(terms.steps);
         require(
                 query.getProjectVars().contains(PROVIDER),
                 "must select the variable ?provider, which names the hosts to call");
@@ -145,10 +140,6 @@ public final class ProviderQuery {
 
     public RequiredPatterns required() {
         return required;
-    }
-
-    public Stream<ProviderIriCheck> iriChecks(Binding values) {
-        return Stream.concat(links.stream(), providerPatterns.stream().map(pattern -> pattern.with(values)));
     }
 
     /** Returns the objects of the patterns with {@code rdf:type}. */

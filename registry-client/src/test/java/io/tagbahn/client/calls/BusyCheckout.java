@@ -33,7 +33,7 @@ final class BusyCheckout {
 
     private final SparqlSelector cheapest = SparqlSelector.parse("PREFIX : <" + SHOP + ">" + """
             SELECT ?provider {
-              ?provider a :payment ; :offers [ :currency ?currency ; :fee ?fee ] FILTER isNumeric(?fee)
+              ?provider a :payment ; :offers [ :currency ?currency ; :fee ?fee ]
             } ORDER BY ?fee LIMIT 1""");
     private final SparqlSelector inEuros = cheapest.with("currency", new Iri(SHOP + "EUR"));
     private final List<SemanticCopy> copies = new ArrayList<>();

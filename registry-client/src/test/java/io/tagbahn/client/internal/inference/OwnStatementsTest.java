@@ -14,7 +14,6 @@ import io.tagbahn.client.TestShop;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.HashSet;
@@ -30,8 +29,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A host is judged by its own statements. */
 final class OwnStatementsTest {
 
-    private static final SparqlSelector CHEAP = selector("{ ?provider a :payment ; :offers/:fee ?fee FILTER (?fee < 5) }");
-    private static final SparqlSelector FAST = selector("{ ?provider a :payment ; :settlementDays ?d FILTER (?d <= 2) }");
+    private static final SparqlSelector CHEAP =
+            selector("{ ?provider a :payment ; :offers/:fee ?fee FILTER (?fee < 5) }");
+    private static final SparqlSelector FAST =
+            selector("{ ?provider a :payment ; :settlementDays ?d FILTER (?d <= 2) }");
     private static final Duration SETTLED = Duration.ofSeconds(2);
 
     private final SimulatedInference inference = new SimulatedInference(
@@ -39,7 +40,8 @@ final class OwnStatementsTest {
     private final InMemoryNamespace node = inference.node;
 
     private static String[] named(String provider, String offer, int fee) {
-        return describe(":%s a :payment ; :offers :%s . :%2$s :currency :EUR ; :fee %s .".formatted(provider, offer, fee));
+        return describe(
+                ":%s a :payment ; :offers :%s . :%2$s :currency :EUR ; :fee %s .".formatted(provider, offer, fee));
     }
 
     static Stream<HostQuery> cheapProviders() {
@@ -52,7 +54,8 @@ final class OwnStatementsTest {
         node.register(1, named("acme", "offer", 1));
         LiveQuery live = inference.follow(query);
         String[] dearer = named("acme", "offer", 9);
-        node.delayed.addAll(List.of(dearer).stream().filter(tag -> tag.contains("#fee>")).toList());
+        node.delayed.addAll(
+                List.of(dearer).stream().filter(tag -> tag.contains("#fee>")).toList());
 
         node.register(2, dearer);
         inference.throughout(SETTLED, () -> assertThat(ports(answer(live))).containsExactly(1));
@@ -66,7 +69,9 @@ final class OwnStatementsTest {
     @MethodSource("cheapProviders")
     void versionThatStartsHiddenIsSelectedOnceItIsUp(HostQuery query) {
         node.register(1, named("acme", "offer", 9));
-        node.register(SimulatedClient.instance("pay", 2).withStatus(InstanceStatus.OUT_OF_SERVICE), named("acme", "offer", 1));
+        node.register(
+                SimulatedClient.instance("pay", 2).withStatus(InstanceStatus.OUT_OF_SERVICE),
+                named("acme", "offer", 1));
         LiveQuery live = inference.follow(query);
         inference.timer.run(SETTLED);
         assertThat(answer(live)).matches(found -> found.matches().isEmpty() && !found.degraded());
@@ -80,7 +85,9 @@ final class OwnStatementsTest {
     @Test
     void indexFindsAVersionThatWasHiddenAtItsLastLookup() {
         node.register(1, named("acme", "offer", 9));
-        node.register(SimulatedClient.instance("pay", 2).withStatus(InstanceStatus.OUT_OF_SERVICE), named("acme", "offer", 1));
+        node.register(
+                SimulatedClient.instance("pay", 2).withStatus(InstanceStatus.OUT_OF_SERVICE),
+                named("acme", "offer", 1));
         RegistryIndex index = inference.newIndex();
         assertThat(ports(inference.await(index.answer(CHEAP)))).isEmpty();
 
@@ -96,12 +103,14 @@ final class OwnStatementsTest {
         node.lacksRecords = true;
         node.register(2, named("globex", "offer", 2));
         inference.timer.run(SETTLED);
-        assertThat(answer(live)).matches(found -> found.degraded() && ports(found).equals(List.of(1)));
+        assertThat(answer(live))
+                .matches(found -> found.degraded() && ports(found).equals(List.of(1)));
 
         node.lacksRecords = false;
         inference.timer.run(SETTLED);
 
-        assertThat(answer(live)).matches(found -> !found.degraded() && ports(found).equals(List.of(1, 2)));
+        assertThat(answer(live))
+                .matches(found -> !found.degraded() && ports(found).equals(List.of(1, 2)));
     }
 
     @Test
@@ -128,7 +137,8 @@ final class OwnStatementsTest {
 
         node.register(2, provider("acme", 9));
 
-        inference.throughout(SETTLED, () -> assertThat(ports(calls.get().answer())).containsExactly(1));
+        inference.throughout(
+                SETTLED, () -> assertThat(ports(calls.get().answer())).containsExactly(1));
     }
 
     @Test
@@ -148,16 +158,23 @@ final class OwnStatementsTest {
         node.register(2, fact(":acme :auditedBy :auditor"));
         String link = "<http://www.w3.org/ns/prov#specializationOf>";
 
-        assertThat(ports(answer(inference.follow(selector("{ ?provider :auditedBy [] }"))))).isEmpty();
-        assertThat(ports(answer(inference.follow(selector("{ ?provider " + link + "/:auditedBy [] }"))))).containsExactly(1);
+        assertThat(ports(answer(inference.follow(selector("{ ?provider :auditedBy [] }")))))
+                .isEmpty();
+        assertThat(ports(answer(inference.follow(selector("{ ?provider " + link + "/:auditedBy [] }")))))
+                .containsExactly(1);
     }
 
     @Test
     void answerSaysIfTooManyStatementsCanBeDisputed() {
-        node.register(1, Stream.concat(Stream.of(fact(":acme a :payment")), IntStream.range(0, 5_000).mapToObj(i -> fact(":acme :settlementDays " + i)))
-                .toArray(String[]::new));
+        node.register(
+                1,
+                Stream.concat(
+                                Stream.of(fact(":acme a :payment")),
+                                IntStream.range(0, 5_000).mapToObj(i -> fact(":acme :settlementDays " + i)))
+                        .toArray(String[]::new));
 
         assertThat(answer(inference.follow(FAST)))
-                .matches(found -> ports(found).equals(List.of(1)) && found.diagnostics().toString().contains("more than 5000"));
+                .matches(found -> ports(found).equals(List.of(1))
+                        && found.diagnostics().toString().contains("more than 5000"));
     }
 }
