@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  * {@code ORDER BY} orders the answer, and the outer {@code LIMIT} counts only providers that have a host that can take calls.
  * Versions of a provider that tie count as one. A caller uses the next ten providers as backups.
  *
- * <p>The query is a {@code SELECT} of SPARQL 1.1 without {@code SERVICE}, {@code FROM}, {@code GRAPH}, {@code NOW()}, an outer
+ * <p>The query is a {@code SELECT} of SPARQL 1.1 without {@code SERVICE}, {@code FROM}, {@code GRAPH}, {@code NOW()},
+ * {@code RAND()}, an outer
  * {@code OFFSET} or extension functions.
  */
 public final class SparqlSelector implements HostQuery {

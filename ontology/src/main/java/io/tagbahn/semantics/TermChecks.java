@@ -125,6 +125,12 @@ final class TermChecks {
                 .forEach(type -> diagnostics.add(Diagnostic.about(
                         type.getURI(),
                         "has subclasses whose instances the query misses; add @include <RDFS>. to the rules")));
+        if (selector.query().makesUuids()) {
+            diagnostics.add(
+                    Diagnostic.doubtful(
+                            "UUID",
+                            "a UUID is not made for each call, but only when the facts change; to spread calls, remove LIMIT or ask for ties"));
+        }
         if (!knowsHosts) {
             diagnostics.add(
                     Diagnostic.hint(

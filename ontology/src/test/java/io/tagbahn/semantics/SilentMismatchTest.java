@@ -122,13 +122,8 @@ class SilentMismatchTest {
     }
 
     @Test
-    void callersLogAMissingValueOnlyIfTheSelectorHasOthers() {
-        SparqlSelector selector = selector("?provider { ?provider a ?kind ; :region ?region }");
-
-        assertThat(Diagnostics.from(SHOP.select(selector, budget()).diagnostics())
-                        .termWarnings())
-                .isEmpty();
-        assertThat(Diagnostics.from(SHOP.select(selector.withTurtle("kind", ":card"), budget())
+    void missingValueIsAWarningThatCallersLog() {
+        assertThat(Diagnostics.from(SHOP.select(selector("?provider { ?provider :region ?region }"), budget())
                                 .diagnostics())
                         .termWarnings())
                 .singleElement()
@@ -151,11 +146,19 @@ class SilentMismatchTest {
                 .isEmpty();
     }
 
-    @ParameterizedTest
-    @CsvSource({"RAND(), remove LIMIT", "UUID(), bind", "STRUUID(), bind"})
-    void randomFunctionIsRefused(String function, String advice) {
-        assertThatThrownBy(() -> selector("?provider { ?provider a :card } ORDER BY " + function))
+    @Test
+    void randIsRefused() {
+        assertThatThrownBy(() -> selector("?provider { ?provider a :card } ORDER BY RAND()"))
                 .isInstanceOf(InvalidArgument.class)
-                .hasMessageContainingAll(function + " is not supported", advice);
+                .hasMessageContainingAll("RAND() is not supported", "remove LIMIT");
+    }
+
+    @Test
+    void uuidGetsADiagnostic() {
+        assertThat(SHOP.select(selector("?provider { ?provider a :card } ORDER BY STRUUID()"), budget())
+                        .diagnostics())
+                .singleElement()
+                .asString()
+                .contains("not made for each call");
     }
 }

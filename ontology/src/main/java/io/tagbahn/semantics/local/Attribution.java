@@ -22,8 +22,13 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class Attribution {
 
-    /** Among many copies of one file, hashing all connected statements for each would take quadratic time. */
-    private static final int GUESSED_MAX = 256;
+    /** As many as a description may have. */
+    private static final int STATEMENTS_MAX = 10_000;
+
+    /** Among many copies of one file, the guesses would take quadratic time. After this many wasted statements, only small ones are tried. */
+    private static final int WASTED_MAX = 50_000;
+
+    private static final int SMALL_MAX = 100;
 
     private final FactGroups facts;
     private final Consumer<String> listener;
@@ -68,25 +73,31 @@ public final class Attribution {
         shared = null;
     }
 
-    private List<String> connectedTo(String description) {
+    private List<String> connectedTo(String description, int max) {
         shared = shared == null ? new NamedParts(facts.shared()) : shared;
-        return shared.connectedTo(description, facts.of(description), GUESSED_MAX);
+        return shared.connectedTo(description, facts.of(description), max);
     }
 
     /** Attributes what it can, and returns a tag of each description whose record is needed. */
     public List<String> guess() {
         Map<String, String> wanted = new HashMap<>();
+        Map<List<String>, List<String>> equalParts = new HashMap<>();
+        int wasted = 0;
         for (String description : List.copyOf(open)) {
             List<String> owned = facts.of(description);
             if (NamedParts.areWhole(description, owned, List.of())) {
                 confirm(description, List.of());
                 continue;
             }
-            List<String> connected = connectedTo(description);
+            int max = wasted < WASTED_MAX ? STATEMENTS_MAX : SMALL_MAX;
+            List<String> connected = connectedTo(description, max);
+            if (connected.size() <= max && NamedParts.areWhole(description, owned, connected)) {
+                confirm(description, equalParts.computeIfAbsent(connected, first -> connected));
+                continue;
+            }
+            wasted += connected.size();
             Set<String> known = readAmong.get(description);
-            if (connected.size() <= GUESSED_MAX && NamedParts.areWhole(description, owned, connected)) {
-                confirm(description, connected);
-            } else if (known == null || (connected.size() <= GUESSED_MAX && !known.containsAll(connected))) {
+            if (known == null || (connected.size() <= SMALL_MAX && !known.containsAll(connected))) {
                 owned.stream().filter(NamedParts::isType).findFirst().ifPresent(tag -> wanted.put(description, tag));
                 if (known == null && wanted.containsKey(description) && withheld.add(description)) {
                     listener.accept(description);
@@ -112,7 +123,7 @@ public final class Attribution {
                     confirm(description, connected);
                 } else {
                     // The host has further plain tags, or the token may not read all.
-                    readAmong.put(description, Set.copyOf(connectedTo(description)));
+                    readAmong.put(description, Set.copyOf(connectedTo(description, SMALL_MAX)));
                     put(description, connected);
                 }
             }

@@ -138,6 +138,10 @@ public final class ProviderQuery {
         return Collections.unmodifiableList(terms.steps);
     }
 
+    public boolean makesUuids() {
+        return terms.makesUuids;
+    }
+
     public RequiredPatterns required() {
         return required;
     }
@@ -211,9 +215,7 @@ public final class ProviderQuery {
             if (!values.contains(variable) && named++ < SINGLETONS_MAX) {
                 String text = "the variable " + variable + " has no value and occurs only once, so it matches anything;"
                         + " bind a value to it, or write [] in its place";
-                // A caller also runs its selector as it is before each call adds the values, and must not log that.
-                warnings.accept(
-                        values.isEmpty() ? Diagnostic.hint(text) : Diagnostic.doubtful(variable.toString(), text));
+                warnings.accept(Diagnostic.doubtful(variable.toString(), text));
             }
         }
     }

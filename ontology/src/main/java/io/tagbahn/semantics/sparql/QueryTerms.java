@@ -67,6 +67,8 @@ final class QueryTerms extends OpVisitorBase {
     /** The triple patterns, and the steps of the paths. */
     final List<Triple> steps = new ArrayList<>();
 
+    boolean makesUuids;
+
     /** How often each variable is the subject or object of a pattern. */
     private final Map<String, Integer> occurrences = new TreeMap<>();
 
@@ -100,13 +102,8 @@ final class QueryTerms extends OpVisitorBase {
                         "query",
                         "RAND() is not supported, because a query runs again only when the facts change;"
                                 + " to spread calls, remove LIMIT or ask for ties");
-            } else if (function instanceof E_UUID || function instanceof E_StrUUID) {
-                throw new InvalidArgument(
-                        "query",
-                        (function instanceof E_UUID ? "UUID()" : "STRUUID()")
-                                + " is not supported, because a query runs again only when the facts change;"
-                                + " bind a value to a variable instead");
             }
+            makesUuids |= function instanceof E_UUID || function instanceof E_StrUUID;
         }
     };
 

@@ -364,6 +364,7 @@ public final class Caller implements AutoCloseable {
         if (!context.roster().hosts().known() && context.target() instanceof CallTarget.Selected selected) {
             selected.selector().requireComplete();
         }
+        feed.ownQueryCalled();
         return context;
     }
 

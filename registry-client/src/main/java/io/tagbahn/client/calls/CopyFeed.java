@@ -11,7 +11,6 @@ import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -35,11 +34,11 @@ final class CopyFeed implements HostFeed {
         this.copy = copy;
         this.gracePeriod = gracePeriod;
         if (query instanceof SparqlSelector selector) {
-            this.warningLog = new TermWarningLog(selector.terms());
+            this.warningLog = new TermWarningLog(selector);
             this.warm = ready.thenCompose(done -> Watches.warmUp(copy, selector));
             this.candidates = Optional.of(Watches.followCandidates(copy, selector, gracePeriod, ready));
         } else {
-            this.warningLog = new TermWarningLog(Set.of());
+            this.warningLog = new TermWarningLog();
             this.candidates = Optional.empty();
             this.warm = ready;
             ready.complete(null);
@@ -61,6 +60,11 @@ final class CopyFeed implements HostFeed {
                     new CallTarget.Selected(selector), found.answer().diagnostics()));
             return once;
         }));
+    }
+
+    @Override
+    public void ownQueryCalled() {
+        warningLog.templateCalled();
     }
 
     @Override

@@ -43,6 +43,9 @@ interface HostFeed extends AutoCloseable {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 
+    /** Called for each call that brings no values. */
+    default void ownQueryCalled() {}
+
     /** Returns whether {@link #selectOnce} could still select a host. */
     default boolean lists(Instance host) {
         return false;

@@ -3,7 +3,9 @@ package io.tagbahn.client.calls;
 
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.Diagnostics;
+import io.tagbahn.semantics.SparqlSelector;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,19 +23,38 @@ final class TermWarningLog {
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean hasLoggedValue = new AtomicBoolean();
 
+    /** The caller's own selector, until a call uses it as it is. So far, each call may add the values that it lacks. */
+    private volatile Optional<CallTarget> template = Optional.empty();
+
+    private volatile List<String> ofTemplate = List.of();
+
     TermWarningLog() {
         this.isAboutValue = warning -> false;
     }
 
     /** Logs only the first unknown term that is not among the caller's own, because the values of calls may come from end users. */
-    TermWarningLog(Set<String> ownTerms) {
+    TermWarningLog(SparqlSelector own) {
+        Set<String> ownTerms = own.terms();
+        this.template = Optional.of(new CallTarget.Selected(own));
         this.isAboutValue =
                 warning -> warning.kind() == Diagnostic.Kind.UNKNOWN_TERM && !ownTerms.contains(warning.term());
+    }
+
+    /** Logs the warnings about variables without a value that were held back. */
+    void templateCalled() {
+        template.ifPresent(target -> {
+            template = Optional.empty();
+            report(target, ofTemplate);
+        });
     }
 
     /** Returns the warnings that are among the diagnostics. */
     List<String> report(CallTarget target, List<String> diagnostics) {
         Diagnostics warnings = Diagnostics.from(diagnostics).termWarnings();
+        if (template.filter(target::equals).isPresent()) {
+            ofTemplate = warnings;
+        }
+        boolean holdsBackVariables = template.filter(target::equals).isPresent();
         if (logged.size() >= REMEMBERED_MAX) {
             logged.retainAll(warnings);
         }
@@ -45,7 +66,7 @@ final class TermWarningLog {
                             target,
                             warning.text());
                 }
-            } else if (logged.add(warning.text())) {
+            } else if (!(holdsBackVariables && warning.term().startsWith("?")) && logged.add(warning.text())) {
                 log.warn("watching the hosts of {}: {}", target, warning.text());
             }
         }
