@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -33,7 +34,9 @@ final class DisputeFinder {
     private final SharedFacts shared;
     private final Versions versions;
 
-    /** The resources on which hosts can disagree. Those with several values for a property come first. */
+    private final Set<Node> named = new HashSet<>();
+
+    /** The resources on which hosts can disagree. */
     private final List<Node> open;
 
     private final Map<String, DisputableFacts> byQuery = new ConcurrentHashMap<>();
@@ -43,27 +46,18 @@ final class DisputeFinder {
         this.own = own;
         this.shared = own.shared();
         this.versions = versions;
-        Set<Node> named = new HashSet<>();
-        Set<Node> agreed = agreedParts(named);
+        Set<Node> agreed = agreedParts();
         this.open = shared.resources().stream()
                 .filter(resource -> versions.find(resource) != null
                         || (!agreed.contains(resource)
                                 && (named.contains(resource)
                                         || shared.about(resource).size() > 1)))
-                .collect(Collectors.partitioningBy(this::hasOneValueEach))
-                .entrySet()
-                .stream()
-                .sorted(Map.Entry.comparingByKey())
-                .flatMap(some -> some.getValue().stream().sorted(Comparator.comparing(Node::getURI)))
+                .sorted(Comparator.comparing(Node::getURI))
                 .toList();
     }
 
-    /**
-     * Returns the named parts of which one description has all statements, and to which no plain tag leads.
-     *
-     * @param named receives all named parts
-     */
-    private Set<Node> agreedParts(Set<Node> named) {
+    /** Collects the {@link #named} parts. Returns those of which one description has all statements, and to which no plain tag leads. */
+    private Set<Node> agreedParts() {
         Set<String> described = new HashSet<>();
         Set<Node> agreed = new HashSet<>();
         own.parts().forEach((description, statements) -> {
@@ -118,29 +112,60 @@ final class DisputeFinder {
     }
 
     private DisputableFacts disputable(List<Triple> patterns) {
+        // Any pattern may match what a version of a provider states, which must not count for its other hosts.
+        List<Node> read = open.stream()
+                .filter(resource -> versions.find(resource) != null
+                        || patterns.stream().anyMatch(pattern -> reads(pattern, resource)))
+                .toList();
+        DisputableFacts all = within(read);
+        return all.isComplete()
+                ? all
+                : within(read.stream()
+                        .filter(resource -> versions.find(resource) != null || !hasOneValueEach(resource))
+                        .toList());
+    }
+
+    /** Returns the statements about as many resources as the limit allows. */
+    private DisputableFacts within(List<Node> wanted) {
         Set<String> statements = new LinkedHashSet<>();
         List<String> resources = new ArrayList<>();
-        boolean isComplete = true;
-        for (Node resource : open) {
-            // Any pattern may match what a version of a provider states, which must not count for its other hosts.
-            if (versions.find(resource) != null || patterns.stream().anyMatch(pattern -> reads(pattern, resource))) {
-                if (statements.size() + shared.readAbout(resource).size() > STATEMENTS_MAX) {
-                    isComplete = false;
-                } else {
-                    resources.add(resource.getURI());
-                    statements.addAll(shared.about(resource));
-                }
+        for (Node resource : wanted) {
+            if (statements.size() + shared.readAbout(resource).size() <= STATEMENTS_MAX) {
+                resources.add(resource.getURI());
+                statements.addAll(shared.about(resource));
             }
         }
-        return new DisputableFacts(statements, resources, isComplete);
+        return new DisputableFacts(statements, resources, resources.size() == wanted.size());
+    }
+
+    /** Returns the statements about resources on which hosts may really disagree. Usually all statements have the same hosts. */
+    private Set<String> contested(Map<String, Set<InstanceId>> hostsByStatement) {
+        Set<String> contested = new HashSet<>();
+        for (Node resource : open) {
+            List<String> statements = shared.about(resource);
+            Set<InstanceId> ofFirst = hostsByStatement.get(statements.get(0));
+            if (versions.find(resource) != null
+                    || named.contains(resource)
+                    || statements.stream()
+                            .anyMatch(statement -> !Objects.equals(ofFirst, hostsByStatement.get(statement)))) {
+                statements.stream().filter(hostsByStatement::containsKey).forEach(contested::add);
+            }
+        }
+        return contested;
     }
 
     Disputes find(Map<String, Set<InstanceId>> hostsByStatement, Map<String, Set<InstanceId>> hostsByProvider) {
+        Set<String> contested = contested(hostsByStatement);
+        if (contested.isEmpty()) {
+            return Disputes.NONE;
+        }
         Map<InstanceId, List<String>> statementsByHost = new HashMap<>();
-        hostsByStatement.forEach((statement, hosts) -> hosts.forEach(host -> statementsByHost
-                .computeIfAbsent(host, first -> new ArrayList<>())
-                .add(statement)));
-        Map<Node, Set<String>> known = shared.byResource(hostsByStatement.keySet());
+        contested.forEach(statement -> hostsByStatement
+                .getOrDefault(statement, Set.of())
+                .forEach(host -> statementsByHost
+                        .computeIfAbsent(host, first -> new ArrayList<>())
+                        .add(statement)));
+        Map<Node, Set<String>> known = shared.byResource(contested);
         Map<String, Set<Disputes.Group>> groups = new HashMap<>();
         Map<Node, List<String>> statements = new HashMap<>();
         hostsByProvider.forEach((provider, hosts) -> {

@@ -6,12 +6,15 @@ import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.Literal;
+import io.tagbahn.model.Term;
 import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.local.PersistentMap;
 import io.tagbahn.semantics.local.TransitiveGraph;
 import io.tagbahn.semantics.local.TripleCounts;
 import io.tagbahn.semantics.sparql.Budget;
+import io.tagbahn.semantics.sparql.ProviderQuery;
 import io.tagbahn.semantics.sparql.QueriedGraph;
 import io.tagbahn.semantics.sparql.StoredRows;
 import io.tagbahn.semantics.view.Versions;
@@ -20,7 +23,6 @@ import io.tagbahn.semantics.view.Views;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.jena.atlas.iterator.Iter;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
@@ -72,6 +73,7 @@ public final class FactGraph {
 
     // These are built on first use. No lock is needed, because all threads build equal ones.
     private volatile @Nullable HostViews views;
+    private volatile @Nullable HostViews viewsOfVersions;
     private volatile @Nullable DisputeFinder finder;
 
     /** @param facts the memory that the reasoner holds, in the facts of a {@link ReasoningBudget} */
@@ -113,11 +115,24 @@ public final class FactGraph {
         return disputes;
     }
 
-    private HostViews views() {
-        HostViews known = views;
+    /** A selector asks about versions if it follows the link to an original IRI, or has a generated IRI. */
+    private HostViews viewsFor(SparqlSelector selector) {
+        boolean asksAboutVersions = selector.query().asksAboutVersions();
+        for (Term value : selector.boundTerms().values()) {
+            asksAboutVersions |= value instanceof Iri iri && ProviderQuery.isAboutVersions(iri.value());
+        }
+        return views(asksAboutVersions);
+    }
+
+    private HostViews views(boolean ofVersions) {
+        HostViews known = ofVersions ? viewsOfVersions : views;
         if (known == null) {
-            known = new HostViews(contents, reasoner, disputes);
-            views = known;
+            known = new HostViews(contents, reasoner, disputes, ofVersions);
+            if (ofVersions) {
+                viewsOfVersions = known;
+            } else {
+                views = known;
+            }
         }
         return known;
     }
@@ -214,15 +229,14 @@ public final class FactGraph {
      */
     public Providers select(SparqlSelector selector, Budget budget, Set<String> factTerms, Runnable storeLater) {
         Binding values = valuesOf(selector);
-        // Stored rows have the names of providers, and so cannot tell one version from another.
-        Optional<RowStore.Entry> entry = namesVersion(values) ? Optional.empty() : store.use(selector);
+        Optional<RowStore.Entry> entry = comparesVersions(selector, values) ? Optional.empty() : store.use(selector);
         Optional<StoredRows> rows = entry.flatMap(RowStore.Entry::rows);
         List<Diagnostic> warnings = new ArrayList<>();
         Map<Node, Integer> found = budget.enforceIsolatingRows(() -> {
             budget.checkDeadline();
             return rows.isPresent()
                     ? rows.get().select(values, budget, warnings::add)
-                    : selector.query().run(queriedBy(selector, values), values, budget, warnings::add);
+                    : selector.query().run(queriedBy(selector), values, budget, warnings::add);
         });
         TermChecks.Findings findings =
                 checks.of(selector, values, factTerms, disputable(selector).isComplete());
@@ -232,7 +246,7 @@ public final class FactGraph {
         if (entry.isPresent() && rows.isEmpty() && store.noteRun(entry.get(), budget.steps())) {
             storeLater.run();
         }
-        return providersOf(found, warnings, findings);
+        return providersOf(found, viewsFor(selector), warnings, findings);
     }
 
     /**
@@ -250,7 +264,7 @@ public final class FactGraph {
         List<Diagnostic> warnings = new ArrayList<>();
         Map<Node, Integer> found =
                 budget.enforceIsolatingRows(() -> rows.orElseThrow().select(valuesOf(selector), budget, warnings::add));
-        return Optional.of(providersOf(found, warnings, findings));
+        return Optional.of(providersOf(found, viewsFor(selector), warnings, findings));
     }
 
     /**
@@ -264,38 +278,41 @@ public final class FactGraph {
             RowStore.Allowance allowed = store.allow(entry, reasonerBytesMax);
             budget.limitSteps(allowed.steps());
             Binding values = valuesOf(selector);
-            StoredRows rows = budget.enforceIsolatingRows(() -> selector.query()
-                    .store(queriedBy(selector, values), values, budget, allowed.rows(), allowed.bytes()));
+            StoredRows rows = budget.enforceIsolatingRows(
+                    () -> selector.query().store(queriedBy(selector), values, budget, allowed.rows(), allowed.bytes()));
             store.put(entry, rows, reasonerBytesMax);
         });
     }
 
     private Binding valuesOf(SparqlSelector selector) {
-        Views names = views().views();
+        Views names = viewsFor(selector).views();
         BindingBuilder builder = Binding.builder();
         selector.boundTerms()
                 .forEach((variable, term) -> builder.add(Var.alloc(variable), names.termFor(FactInput.nodeOf(term))));
         return builder.build();
     }
 
-    private boolean namesVersion(Binding values) {
-        return !views().views().hostViews().isEmpty()
-                && Iter.anyMatch(values.vars(), variable -> views().views().isVersionApart(values.get(variable)));
+    /** Such a value changes the views or the query, so it cannot select from stored rows. */
+    private boolean comparesVersions(SparqlSelector selector, Binding values) {
+        Views names = viewsFor(selector).views();
+        return names.keepsGeneratedIris()
+                && selector.query().comparedParameters().stream()
+                        .map(values::get)
+                        .anyMatch(value -> value != null
+                                && value.isURI()
+                                && (ProviderQuery.isAboutVersions(value.getURI())
+                                        || !names.keptVersionsOf(value).isEmpty()));
     }
 
-    private QueriedGraph queriedBy(SparqlSelector selector, Binding values) {
-        Views names = views().views();
+    private QueriedGraph queriedBy(SparqlSelector selector) {
+        Views names = viewsFor(selector).views();
         // Only the text shows whether a literal may be one of schema.org's dates.
         boolean renamesTerms = selector.text().contains("://schema.org/");
-        Set<Node> versions = new HashSet<>();
         for (String iri : selector.query().iris()) {
             Node term = Vocabulary.node(iri);
             renamesTerms |= !names.termFor(term).equals(term);
-            versions.add(term);
         }
-        values.forEach((variable, value) -> versions.add(value));
-        versions.removeIf(term -> !names.isVersionApart(term));
-        return new QueriedGraph(graph, counts, names, renamesTerms, versions);
+        return new QueriedGraph(graph, counts, names, renamesTerms);
     }
 
     /** An IRI is a term of the selector, which has to be checked. */
@@ -309,12 +326,11 @@ public final class FactGraph {
     }
 
     private Providers providersOf(
-            Map<Node, Integer> found, List<Diagnostic> diagnostics, TermChecks.Findings findings) {
+            Map<Node, Integer> found, HostViews known, List<Diagnostic> diagnostics, TermChecks.Findings findings) {
         diagnostics.addAll(findings.diagnostics());
         List<String> iris = new ArrayList<>(found.size());
         List<Integer> ranks = new ArrayList<>(found.size());
         Map<Integer, HostGroup> groups = new HashMap<>(0);
-        HostViews known = views();
         boolean hasLiterals = false;
         for (Map.Entry<Node, Integer> provider : found.entrySet()) {
             hasLiterals |= provider.getKey().isLiteral();
@@ -341,8 +357,8 @@ public final class FactGraph {
 
     /** Returns the providers that some values of a selector could select, or empty if there are more than the maximum. */
     public Optional<Set<String>> candidates(SparqlSelector selector, Iterator<String> described, int max) {
-        Views names = views().views();
-        Graph common = new ViewGraph(graph, names, selector.query().patterns(), () -> {});
+        Views names = views(selector.query().asksAboutVersions()).views();
+        Graph common = new ViewGraph(graph, names, selector.query().linksToProviders(), () -> {});
         return selector.query()
                 .required()
                 .find(common, counts, described, max)

@@ -36,6 +36,7 @@ final class HostViews {
     private final Versions versions;
     private final Synonyms synonyms;
     private final Disputes disputes;
+    private final Optional<Versions> kept;
     private final Map<Node, HostView> byProvider = new HashMap<>();
     private final Map<Node, Node> namesOfCopies = new HashMap<>();
     private final Map<Node, Selected> groups = new HashMap<>();
@@ -45,12 +46,13 @@ final class HostViews {
 
     private final Views views;
 
-    HostViews(FactGraph.Contents contents, TagReasoner reasoner, Disputes disputes) {
+    HostViews(FactGraph.Contents contents, TagReasoner reasoner, Disputes disputes, boolean keepsGeneratedIris) {
         OwnStatements own = contents.own();
         this.graph = contents.graph();
         this.reasoner = reasoner;
-        this.versions = contents.versions();
-        this.synonyms = versions.synonyms();
+        this.synonyms = contents.versions().synonyms();
+        this.versions = keepsGeneratedIris ? new Versions(synonyms) : contents.versions();
+        this.kept = Optional.of(contents.versions()).filter(all -> keepsGeneratedIris);
         this.disputes = disputes;
         for (Node name : versions.merged()) {
             List<Node> all = versionsOf(name);
@@ -68,13 +70,13 @@ final class HostViews {
         disputes.groups().forEach((iri, ofProvider) -> {
             Node provider = Vocabulary.node(iri);
             HostView base = Optional.ofNullable(byProvider.remove(provider))
-                    .filter(view -> view.version().isPresent())
+                    .filter(view -> OwnedIri.parse(iri).isPresent())
                     .orElseGet(() -> viewOf(provider));
             judgedApart.add(provider);
             ofProvider.forEach(group -> all.add(viewOf(base, iri, group)));
         });
         all.addAll(byProvider.values());
-        this.views = new Views(versions, all, judgedApart, namesOfCopies);
+        this.views = new Views(versions, kept, all, judgedApart, namesOfCopies);
     }
 
     Views views() {
@@ -94,10 +96,10 @@ final class HostViews {
     private HostView viewOf(Node provider) {
         Versions.Provider described = versions.find(provider);
         if (described == null || described.name().equals(provider)) {
-            return new HostView(synonyms.nameOf(provider), provider, Optional.empty(), new HashMap<>());
+            return new HostView(synonyms.nameOf(provider), provider, new HashMap<>());
         }
         Node name = described.name();
-        return new HostView(name, provider, Optional.of(provider), new HashMap<>(Map.of(name, ownAs(name, provider))));
+        return new HostView(name, provider, new HashMap<>(Map.of(name, ownAs(name, provider))));
     }
 
     /** Rules may conclude an axiom from another host's facts, so the axioms count only if an ontology describes the resource. */
@@ -128,7 +130,7 @@ final class HostViews {
         Versions.Provider provider = versions.find(version);
         if (hasCopies && provider != null && provider.isStated()) {
             Node name = provider.name();
-            byProvider.put(name, new HostView(name, name, Optional.empty(), Map.of(name, ownAsOriginal(name))));
+            byProvider.put(name, new HostView(name, name, Map.of(name, ownAsOriginal(name))));
         }
     }
 
@@ -138,9 +140,15 @@ final class HostViews {
 
     private HostView viewOf(HostView base, String provider, Disputes.Group group) {
         Map<Node, Own> own = new HashMap<>(base.own());
+        Optional<Node> original = kept.map(all -> all.find(base.name()))
+                .map(Versions.Provider::name)
+                .filter(name -> !name.equals(base.name()));
         group.stated().forEach((resource, statements) -> {
+            if (original.filter(resource::equals).isPresent()) {
+                return; // the link from a version leads to what all hosts say
+            }
             Set<Triple> triples = new LinkedHashSet<>(common.computeIfAbsent(resource, this::commonTriples));
-            implied(statements).filter(graph::contains).forEach(triples::add);
+            implied(statements).filter(this::isInGraph).forEach(triples::add);
             // The subjects of a description stay, but the original IRI has the statements of all hosts.
             List<Node> subjects = own.containsKey(resource)
                     ? own.get(resource).subjects().stream()
@@ -153,7 +161,7 @@ final class HostViews {
                 + group.stated().keySet().stream().map(Node::getURI).sorted().toList();
         Node result = Vocabulary.node(OwnedIri.ofGroup(provider, identity));
         groups.put(result, new Selected(provider, group.hosts()));
-        return new HostView(base.name(), result, base.version(), own);
+        return new HostView(base.name(), result, own);
     }
 
     private List<Triple> commonTriples(Node resource) {
@@ -166,10 +174,18 @@ final class HostViews {
                     .forEach(triples::add);
             reasoner.ontologyFacts().find(subject, Node.ANY).stream()
                     .flatMap(reasoner.hierarchy()::implied)
-                    .filter(graph::contains)
+                    .filter(this::isInGraph)
                     .forEach(triples::add);
         }
         return triples;
+    }
+
+    /** A literal of a custom datatype equals no other instance of itself, so only its spelling is compared. */
+    private boolean isInGraph(Triple triple) {
+        return graph.contains(triple)
+                || (triple.getObject().isLiteral()
+                        && graph.stream(triple.getSubject(), triple.getPredicate(), Node.ANY)
+                                .anyMatch(triple::equals));
     }
 
     private Stream<Triple> implied(Collection<String> statements) {

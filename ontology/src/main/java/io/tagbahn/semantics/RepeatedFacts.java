@@ -3,6 +3,7 @@ package io.tagbahn.semantics;
 
 import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.local.FactGroups;
+import io.tagbahn.semantics.rules.JoinedLinks;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,6 +23,7 @@ final class RepeatedFacts {
     private final TagReasoner reasoner;
     private final OwnStatements own;
     private final Set<String> ruleTerms;
+    private final Set<Node> joinedLinks;
     private final Map<String, Map<Node, Node>> copies = new HashMap<>();
     private final Set<String> referredTo = new HashSet<>();
 
@@ -29,6 +31,12 @@ final class RepeatedFacts {
         this.reasoner = reasoner;
         this.own = own;
         this.ruleTerms = own.parts().isEmpty() ? Set.of() : reasoner.reasoning().ruleTerms();
+        this.joinedLinks = own.parts().isEmpty()
+                ? Set.of()
+                : reasoner.reasoning()
+                        .ruleSet()
+                        .map(rules -> JoinedLinks.of(rules.rules()))
+                        .orElse(Set.of());
     }
 
     private Map<Node, Node> copiesOf(String description) {
@@ -45,7 +53,12 @@ final class RepeatedFacts {
                 .map(description ->
                         copiesOf(description).get(reasoner.synonyms().nameOf(object)))
                 .filter(copy -> !ruleTerms.contains(object.getURI())
-                        && !reasoner.ontologyFacts().isRestrictedTo(object))
+                        && !reasoner.ontologyFacts().isRestrictedTo(object)
+                        && (joinedLinks.isEmpty()
+                                || reasoner.hierarchy()
+                                        .implied(fact)
+                                        .map(Triple::getPredicate)
+                                        .noneMatch(joinedLinks::contains)))
                 .map(copy -> Triple.create(fact.getSubject(), fact.getPredicate(), copy))
                 .orElse(fact);
     }

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.jena.rdf.model.Model;
 import org.apache.jena.vocabulary.RDF;
@@ -57,7 +58,11 @@ class OriginalNamesTest {
             FILTER NOT EXISTS { :audit :blocks/^prov:specializationOf? ?provider } | giro
             ?provider prov:specializationOf :acme                                  | acme acme
             ?provider prov:specializationOf [] FILTER (?provider != :acme)         | giro
-            ?provider :partner/^prov:specializationOf/:fee 1                       | giro
+                        ?provider prov:specializationOf [] FILTER (?provider NOT IN (:acme))   | giro
+            ?provider prov:specializationOf [] VALUES ?provider { :acme }          | acme acme
+            ?provider prov:specializationOf [] MINUS { :audit :blocks ?provider }  | giro
+            ?provider prov:specializationOf [] . :audit :blocks ?provider          | acme acme
+            ?provider :partner/^prov:specializationOf/:fee 1                        | giro
             """)
     void providerKeepsItsName(String pattern, String expected) {
         for (Reasoning reasoning : List.of(Reasoning.rdfs(), Reasoning.owl())) {
@@ -80,6 +85,29 @@ class OriginalNamesTest {
                 .containsExactly(
                         describe(VERSIONS.get(1)).provider().value(),
                         describe(VERSIONS.get(2)).provider().value());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"provider, acme acme", "other, giro"})
+    void queryAboutVersionsTakesAnOriginalIriAsAValue(String variable, String expected) {
+        FactGraph graph = TestFacts.graphOf(VERSIONS);
+        String filter = variable.equals("other") ? "FILTER (?provider != ?other)" : "";
+
+        Providers found =
+                select(graph, "{ ?provider prov:specializationOf [] " + filter + " }", Map.of(variable, ":acme"));
+
+        assertThat(described(found)).isEqualTo(expected);
+    }
+
+    @Test
+    void linkToTheOriginalIriDoesNotLeadToAProvidersOwnClaims() {
+        FactGraph graph = TestFacts.graphOf(
+                Reasoning.rdfs(),
+                List.of(TestOntologies.turtle(SHOP + ":acme :rating 1 . :giro :rating 4 .")),
+                List.of(":acme a :payment ; :rating 5 .", ":giro a :payment ; :rating 3 ."));
+
+        assertThat(described(select(graph, "{ ?provider prov:specializationOf/:rating ?r } ORDER BY DESC(?r)")))
+                .isEqualTo("giro acme");
     }
 
     @ParameterizedTest
@@ -132,7 +160,9 @@ class OriginalNamesTest {
             ?provider :currency/owl:deprecated true                 |
             :group :hasPart ?provider                               | dove
             ?provider <https://schema.org/name> []                  | acme giro
-            ?provider a <https://schema.org/Thing>                  | dove
+                        ?provider !<https://schema.org/name> 'A'                |
+            ?provider a ?t FILTER EXISTS { VALUES ?t { <https://schema.org/Store> } } | dove
+            ?provider a <https://schema.org/Thing>                   | dove
             ?provider a ?t FILTER (?t = <https://schema.org/Store>) | dove
             """)
     void defaultReasonerFollowsTheRegistrysHierarchy(String pattern, String expected) {

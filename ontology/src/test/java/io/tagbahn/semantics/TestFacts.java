@@ -8,6 +8,7 @@ import io.tagbahn.semantics.sparql.Budget;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Runs selectors on descriptions, without a registry. */
@@ -38,12 +39,18 @@ final class TestFacts {
 
     /** The time limit is a million reads of the clock. */
     static Providers select(FactGraph graph, String where) {
+        return select(graph, where, Map.of());
+    }
+
+    /** @param values in Turtle's syntax */
+    static Providers select(FactGraph graph, String where, Map<String, String> values) {
         Budget budget = new Budget(
                 100_000,
                 new AtomicLong()::incrementAndGet,
                 Duration.ofMillis(1),
                 () -> new InvalidArgument("query", "too slow"));
-        return graph.select(SparqlSelector.parse(PREFIXES + "SELECT ?provider " + where), budget);
+        return graph.select(
+                SparqlSelector.parse(PREFIXES + "SELECT ?provider " + where).withTurtle(values), budget);
     }
 
     static List<String> names(Providers providers) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +27,9 @@ public final class NamedParts {
 
     private static final String TYPE = " " + Statement.RDF_TYPE.ntriples() + " ";
 
+    /** The most resources among which {@link #ownAmong} tries every choice. */
+    private static final int SUBJECTS_MAX = 4;
+
     /** By their subject, and also by the description that owns their object. */
     private final Map<String, List<String>> statements = new HashMap<>();
 
@@ -34,7 +38,7 @@ public final class NamedParts {
         for (String fact : facts) {
             // A description hides the types of its parts.
             if (OwnedIri.subjectOf(fact).isEmpty() && !isType(fact)) {
-                add(fact.substring(1, fact.indexOf('>')), fact);
+                add(subjectOf(fact), fact);
                 objectOf(fact).flatMap(OwnedIri::parse).ifPresent(owned -> add(owned.description(), fact));
             }
         }
@@ -79,7 +83,7 @@ public final class NamedParts {
             List<String> facts = seen.add(term) ? statements.getOrDefault(term, List.of()) : List.of();
             for (String fact : facts) {
                 if (found.size() <= max && found.add(fact)) {
-                    pending.add(fact.substring(1, fact.indexOf('>')));
+                    pending.add(subjectOf(fact));
                     objectOf(fact)
                             .filter(object -> OwnedIri.parse(object).isEmpty())
                             .ifPresent(pending::add);
@@ -87,6 +91,28 @@ public final class NamedParts {
             }
         }
         return List.copyOf(found);
+    }
+
+    /**
+     * Returns those of some statements from which a description was generated, if they are all that is stated about their subjects. The
+     * others are about resources that it only refers to, such as a currency.
+     */
+    public static Optional<List<String>> ownAmong(String description, List<String> owned, List<String> statements) {
+        if (areWhole(description, owned, statements)) {
+            return Optional.of(statements);
+        }
+        List<String> subjects =
+                statements.stream().map(NamedParts::subjectOf).distinct().toList();
+        return IntStream.range(1, subjects.size() > SUBJECTS_MAX ? 0 : (1 << subjects.size()) - 1)
+                .mapToObj(chosen -> statements.stream()
+                        .filter(fact -> (chosen & (1 << subjects.indexOf(subjectOf(fact)))) != 0)
+                        .toList())
+                .filter(parts -> areWhole(description, owned, parts))
+                .findFirst();
+    }
+
+    private static String subjectOf(String fact) {
+        return fact.substring(1, fact.indexOf('>'));
     }
 
     /** Returns whether a description was generated from exactly these statements. */

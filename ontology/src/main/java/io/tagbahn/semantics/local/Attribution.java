@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -91,8 +92,10 @@ public final class Attribution {
             }
             int max = wasted < WASTED_MAX ? STATEMENTS_MAX : SMALL_MAX;
             List<String> connected = connectedTo(description, max);
-            if (connected.size() <= max && NamedParts.areWhole(description, owned, connected)) {
-                confirm(description, equalParts.computeIfAbsent(connected, first -> connected));
+            Optional<List<String>> guessed =
+                    connected.size() <= max ? NamedParts.ownAmong(description, owned, connected) : Optional.empty();
+            if (guessed.isPresent()) {
+                confirm(description, equalParts.computeIfAbsent(guessed.get(), first -> first));
                 continue;
             }
             wasted += connected.size();
@@ -115,16 +118,16 @@ public final class Attribution {
             String description = tag.substring(1, tag.indexOf('>'));
             if (NamedParts.isType(tag) && open.contains(description)) {
                 List<String> owned = facts.of(description);
-                List<String> all = stated.all(description);
-                List<String> connected = stated.connectedTo(description, owned, Integer.MAX_VALUE);
-                if (NamedParts.areWhole(description, owned, all)) {
-                    confirm(description, all);
-                } else if (NamedParts.areWhole(description, owned, connected)) {
-                    confirm(description, connected);
+                Optional<List<String>> found = NamedParts.ownAmong(description, owned, stated.all(description))
+                        .or(() -> NamedParts.ownAmong(
+                                description, owned, stated.connectedTo(description, owned, Integer.MAX_VALUE)));
+                if (found.isPresent()) {
+                    confirm(description, found.get());
                 } else {
-                    // The host has further plain tags, or the token may not read all.
+                    // The host has further plain tags about the parts, or the token may not read all. They all count as
+                    // plain tags.
                     readAmong.put(description, Set.copyOf(connectedTo(description, SMALL_MAX)));
-                    put(description, connected);
+                    put(description, List.of());
                 }
             }
         }

@@ -4,10 +4,8 @@ package io.tagbahn.semantics.sparql;
 import static io.tagbahn.semantics.sparql.ProviderQuery.PROVIDER;
 
 import io.tagbahn.semantics.view.ViewGraph;
-import java.util.function.UnaryOperator;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.sparql.algebra.Op;
-import org.apache.jena.sparql.algebra.OpVars;
 import org.apache.jena.sparql.algebra.op.Op1;
 import org.apache.jena.sparql.algebra.op.Op2;
 import org.apache.jena.sparql.algebra.op.OpBGP;
@@ -24,67 +22,81 @@ import org.apache.jena.sparql.algebra.op.OpProject;
 import org.apache.jena.sparql.algebra.op.OpSequence;
 import org.apache.jena.sparql.algebra.op.OpUnion;
 import org.apache.jena.sparql.core.BasicPattern;
+import org.apache.jena.sparql.core.Var;
+import org.apache.jena.sparql.expr.ExprVar;
 
 /**
  * Keeps a query from computing the rows of providers that a view does not judge, so that a view costs only as much as its providers. It
- * restricts a pattern only if no other provider's rows depend on that pattern, as they do under a {@code LIMIT} or in a {@code MINUS}.
+ * restricts a pattern only if no other provider's rows depend on that pattern, as they do under a {@code LIMIT}.
  */
 final class JudgedRows {
 
-    private static final Triple IS_JUDGED = Triple.create(PROVIDER, ViewGraph.JUDGED, ViewGraph.JUDGED);
+    private final Scopes scopes = new Scopes();
 
-    private JudgedRows() {}
+    /** The common view cannot list its providers, so its test follows the patterns that bind one. */
+    private final boolean testsFirst;
 
-    /** The common view cannot list its providers, so the test follows the patterns that bind one. */
+    private JudgedRows(boolean testsFirst) {
+        this.testsFirst = testsFirst;
+    }
+
     static Op inCommonView(Op operation) {
-        return restrict(
-                operation,
-                leaf -> leaf instanceof OpBGP block
-                        ? withTest(block, block.getPattern().size())
-                        : leaf);
+        return new JudgedRows(/* testsFirst= */ false).restrict(operation, PROVIDER);
     }
 
     static Op inHostView(Op operation) {
-        return restrict(
-                operation,
-                leaf -> leaf instanceof OpBGP block
-                        ? withTest(block, 0)
-                        : OpSequence.create(withTest(new OpBGP(), 0), leaf));
+        return new JudgedRows(/* testsFirst= */ true).restrict(operation, PROVIDER);
     }
 
-    private static Op withTest(OpBGP block, int position) {
+    private Op withTest(OpBGP block, Var provider) {
         BasicPattern patterns = new BasicPattern(block.getPattern());
-        patterns.add(position, IS_JUDGED);
+        patterns.add(testsFirst ? 0 : patterns.size(), Triple.create(provider, ViewGraph.JUDGED, ViewGraph.JUDGED));
         return new OpBGP(patterns);
     }
 
-    private static Op restrict(Op operation, UnaryOperator<Op> restriction) {
-        if (operation instanceof OpBGP || operation instanceof OpPath) {
-            return OpVars.visibleVars(operation).contains(PROVIDER) ? restriction.apply(operation) : operation;
+    /** @param provider the variable whose value becomes that of {@code ?provider} */
+    private Op restrict(Op operation, Var provider) {
+        if (!scopes.of(provider).isWithin(scopes.of(operation).possible())) {
+            return operation;
+        } else if (operation instanceof OpBGP block) {
+            return withTest(block, provider);
+        } else if (operation instanceof OpPath) {
+            return testsFirst ? OpSequence.create(withTest(new OpBGP(), provider), operation) : operation;
         } else if (operation instanceof OpSequence sequence) {
             return sequence.copy(sequence.getElements().stream()
-                    .map(element -> restrict(element, restriction))
+                    .map(element -> restrict(element, provider))
                     .toList());
         } else if (operation instanceof OpJoin || operation instanceof OpUnion) {
             Op2 both = (Op2) operation;
-            return both.copy(restrict(both.getLeft(), restriction), restrict(both.getRight(), restriction));
-        } else if (operation instanceof OpLeftJoin || operation instanceof OpMinus) {
-            Op2 both = (Op2) operation;
-            return both.copy(restrict(both.getLeft(), restriction), both.getRight());
+            return both.copy(restrict(both.getLeft(), provider), restrict(both.getRight(), provider));
+        } else if (operation instanceof OpLeftJoin optional) {
+            return optional.copy(restrict(optional.getLeft(), provider), optional.getRight());
+        } else if (operation instanceof OpMinus minus) {
+            boolean isBound =
+                    scopes.of(provider).isWithin(scopes.of(minus.getLeft()).certain());
+            return minus.copy(
+                    restrict(minus.getLeft(), provider),
+                    isBound ? restrict(minus.getRight(), provider) : minus.getRight());
+        } else if (operation instanceof OpExtend bind
+                && bind.getVarExprList().getExpr(provider) instanceof ExprVar source) {
+            // A row in which the source is unbound would get its provider from another pattern.
+            boolean isBound = scopes.of(source.asVar())
+                    .isWithin(scopes.of(bind.getSubOp()).certain());
+            return isBound ? bind.copy(restrict(bind.getSubOp(), source.asVar())) : bind;
         }
-        return operation instanceof Op1 unary && keepsProvidersApart(unary)
-                ? unary.copy(restrict(unary.getSubOp(), restriction))
+        return operation instanceof Op1 unary && keepsApart(unary, provider)
+                ? unary.copy(restrict(unary.getSubOp(), provider))
                 : operation;
     }
 
-    private static boolean keepsProvidersApart(Op1 operation) {
+    private static boolean keepsApart(Op1 operation, Var provider) {
         return operation instanceof OpFilter
                 || operation instanceof OpExtend
                 || operation instanceof OpDistinctReduced
                 || operation instanceof OpOrder
-                || (operation instanceof OpProject project && project.getVars().contains(PROVIDER))
+                || operation instanceof OpProject
                 || (operation instanceof OpGroup group
-                        && group.getGroupVars().contains(PROVIDER)
-                        && !group.getGroupVars().hasExpr(PROVIDER));
+                        && group.getGroupVars().contains(provider)
+                        && !group.getGroupVars().hasExpr(provider));
     }
 }

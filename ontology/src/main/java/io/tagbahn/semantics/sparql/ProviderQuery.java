@@ -5,6 +5,8 @@ import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Term;
+import io.tagbahn.semantics.description.Facts;
+import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.semantics.sparql.Comparisons.MismatchedRow;
 import io.tagbahn.semantics.sparql.RowOrder.Group;
@@ -22,6 +24,7 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.query.Query;
@@ -56,6 +59,8 @@ public final class ProviderQuery {
     private final PrefixMapping prefixes;
     private final QueryTerms terms;
     private final RequiredPatterns required;
+    private final boolean asksAboutVersions;
+    private final Set<Node> linksToProviders;
     private final int limit;
     private final List<Var> singletons;
     private final Op algebra;
@@ -79,6 +84,11 @@ public final class ProviderQuery {
                 "must select the variable ?provider, which names the hosts to call");
         require(isSetByQuery(PROVIDER.getName()), "selects ?provider, but no pattern has that variable");
         this.required = new RequiredPatterns(whole, PROVIDER);
+        this.asksAboutVersions = terms.iris.stream().anyMatch(ProviderQuery::isAboutVersions);
+        this.linksToProviders = terms.steps.stream()
+                .filter(step -> step.getObject().equals(PROVIDER))
+                .map(Triple::getPredicate)
+                .collect(Collectors.toUnmodifiableSet());
         this.prefixes = query.getPrefixMapping();
         this.limit = query.hasLimit() ? (int) Math.min(query.getLimit(), Integer.MAX_VALUE) : Integer.MAX_VALUE;
         this.singletons = query.isQueryResultStar() ? List.of() : terms.singletons();
@@ -136,6 +146,21 @@ public final class ProviderQuery {
     /** Returns the triple patterns, and the steps of the paths. */
     public List<Triple> patterns() {
         return Collections.unmodifiableList(terms.steps);
+    }
+
+    /** Returns whether an IRI is generated, or is the link from such an IRI to the original one. */
+    public static boolean isAboutVersions(String iri) {
+        return iri.equals(Facts.SPECIALIZATION_OF.value())
+                || OwnedIri.parse(iri).isPresent();
+    }
+
+    public boolean asksAboutVersions() {
+        return asksAboutVersions;
+    }
+
+    /** Returns the predicates whose object is {@code ?provider}. */
+    public Set<Node> linksToProviders() {
+        return linksToProviders;
     }
 
     public boolean makesUuids() {
@@ -259,7 +284,7 @@ public final class ProviderQuery {
             Function<Node, NodeValue> parser,
             BiFunction<Node, Binding, Row> rowOf) {
         Map<List<@Nullable Node>, Group> byKey = new HashMap<>();
-        graph.forEachRow(operation, terms.steps, values, budget, (provider, row) -> {
+        graph.forEachRow(operation, linksToProviders, values, budget, (provider, row) -> {
             budget.retainRow();
             byKey.computeIfAbsent(order.keyOf(row), key -> RowOrder.groupOf(key, parser))
                     .rows()

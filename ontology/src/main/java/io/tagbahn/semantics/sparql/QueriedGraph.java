@@ -8,36 +8,22 @@ import io.tagbahn.semantics.local.TripleCounts;
 import io.tagbahn.semantics.view.HostView;
 import io.tagbahn.semantics.view.ViewGraph;
 import io.tagbahn.semantics.view.Views;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
-import org.apache.jena.graph.Triple;
 import org.apache.jena.query.ARQ;
 import org.apache.jena.sparql.algebra.Algebra;
 import org.apache.jena.sparql.algebra.Op;
-import org.apache.jena.sparql.algebra.Transform;
-import org.apache.jena.sparql.algebra.TransformCopy;
-import org.apache.jena.sparql.algebra.Transformer;
-import org.apache.jena.sparql.algebra.op.OpBGP;
-import org.apache.jena.sparql.algebra.op.OpPath;
 import org.apache.jena.sparql.core.DatasetGraphFactory;
-import org.apache.jena.sparql.core.Substitute;
 import org.apache.jena.sparql.engine.ExecutionContext;
 import org.apache.jena.sparql.engine.QueryIterator;
 import org.apache.jena.sparql.engine.binding.Binding;
 import org.apache.jena.sparql.engine.binding.BindingFactory;
 import org.apache.jena.sparql.engine.main.QC;
-import org.apache.jena.sparql.expr.Expr;
-import org.apache.jena.sparql.expr.ExprTransform;
-import org.apache.jena.sparql.expr.ExprTransformCopy;
-import org.apache.jena.sparql.expr.ExprVar;
-import org.apache.jena.sparql.graph.NodeTransformLib;
 import org.apache.jena.sparql.util.Context;
 
 /**
@@ -53,30 +39,36 @@ public final class QueriedGraph {
     private final TripleCounts counts;
     private final Views views;
     private final boolean renamesTerms;
-    private final Set<Node> namedVersions;
 
-    /**
-     * @param renamesTerms whether {@link Views#termFor} may change a term of the query
-     * @param namedVersions the terms and values of the query that are {@linkplain Views#isVersionApart versions judged apart}
-     */
-    public QueriedGraph(Graph graph, TripleCounts counts, Views views, boolean renamesTerms, Set<Node> namedVersions) {
+    /** @param renamesTerms whether {@link Views#termFor} may change a term of the query */
+    public QueriedGraph(Graph graph, TripleCounts counts, Views views, boolean renamesTerms) {
         this.graph = graph;
         this.counts = counts;
         this.views = views;
         this.renamesTerms = renamesTerms;
-        this.namedVersions = namedVersions;
     }
 
     /**
      * Visits each row that has a provider, once for each term of the reasoner's graph that the provider stands for.
      *
-     * @param patterns all triple patterns of the query
+     * @param linksToProviders the predicates whose object is {@code ?provider}
      */
     void forEachRow(
-            Op operation, List<Triple> patterns, Binding values, Budget budget, BiConsumer<Node, Binding> action) {
-        Op bound = substitute(renamesTerms ? NodeTransformLib.transform(views::termFor, operation) : operation, values);
+            Op operation, Set<Node> linksToProviders, Binding values, Budget budget, BiConsumer<Node, Binding> action) {
+        Op renamed = renamesTerms ? Substitutions.rename(operation, views::termFor) : operation;
+        Op named = views.keepsGeneratedIris() ? OriginalNames.expand(renamed, values, views::keptVersionsOf) : renamed;
+        run(named, linksToProviders, values, budget, action);
+        for (Node version : values.contains(PROVIDER) ? views.keptVersionsOf(values.get(PROVIDER)) : List.<Node>of()) {
+            run(named, linksToProviders, OriginalNames.withProvider(values, version), budget, action);
+        }
+    }
+
+    private void run(
+            Op operation, Set<Node> linksToProviders, Binding values, Budget budget, BiConsumer<Node, Binding> action) {
+        ViewGraph view = new ViewGraph(graph, views, linksToProviders, budget::step);
+        Op substituted = Substitutions.bind(operation, values);
+        Op bound = views.mergesSources() ? OneSource.require(substituted, view) : substituted;
         Optional<Node> fixed = Optional.ofNullable(values.get(PROVIDER));
-        ViewGraph view = new ViewGraph(graph, views, patterns, budget::step);
         if (fixed.map(name -> !views.commonProvidersOf(name).isEmpty()).orElse(true)) {
             Op common = views.hostViews().isEmpty() ? bound : JudgedRows.inCommonView(bound);
             new Plan(common, view, Long.MAX_VALUE, budget).run(row -> {
@@ -86,26 +78,18 @@ public final class QueriedGraph {
                 }
             });
         }
-        Map<Optional<Node>, Plan> plans = new HashMap<>();
+        Plan plan = null;
         for (HostView host : views.hostViews()) {
-            if (fixed.isEmpty() || fixed.get().equals(host.name()) || fixed.equals(host.version())) {
+            if (fixed.isEmpty() || fixed.get().equals(host.name())) {
                 view.show(host);
-                plans.computeIfAbsent(
-                                host.version().filter(namedVersions::contains),
-                                named -> new Plan(
-                                        JudgedRows.inHostView(withName(bound, named, host.name())), view, 0, budget))
-                        .run(row -> {
-                            if (fixed.isPresent() || host.name().equals(row.get(PROVIDER))) {
-                                action.accept(host.result(), row);
-                            }
-                        });
+                plan = plan == null ? new Plan(JudgedRows.inHostView(bound), view, 0, budget) : plan;
+                plan.run(row -> {
+                    if (fixed.isPresent() || host.name().equals(row.get(PROVIDER))) {
+                        action.accept(host.result(), row);
+                    }
+                });
             }
         }
-    }
-
-    private static Op withName(Op operation, Optional<Node> version, Node name) {
-        return version.map(named -> NodeTransformLib.transform(term -> term.equals(named) ? name : term, operation))
-                .orElse(operation);
     }
 
     /** An optimized operation, which can run in one view after another. */
@@ -170,27 +154,5 @@ public final class QueriedGraph {
             }
             return objects;
         }
-    }
-
-    /** Replaces variables throughout the algebra, so that a new value needs no parsing or compiling. */
-    private static Op substitute(Op operation, Binding values) {
-        Transform patterns = new TransformCopy() {
-            @Override
-            public Op transform(OpBGP triples) {
-                return Substitute.substitute(triples, values);
-            }
-
-            @Override
-            public Op transform(OpPath path) {
-                return Substitute.substitute(path, values);
-            }
-        };
-        ExprTransform expressions = new ExprTransformCopy() {
-            @Override
-            public Expr transform(ExprVar variable) {
-                return variable.copySubstitute(values);
-            }
-        };
-        return Transformer.transform(patterns, expressions, operation);
     }
 }

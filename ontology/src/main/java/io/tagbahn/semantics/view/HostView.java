@@ -4,7 +4,6 @@ package io.tagbahn.semantics.view;
 import io.tagbahn.annotation.Internal;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 
@@ -13,12 +12,12 @@ import org.apache.jena.graph.Triple;
  *
  * @param name the value of {@code ?provider} that selects these hosts
  * @param result stands for these hosts in the result of a query
- * @param version the generated IRI of their description
+ *
  * @param own by the name of each resource that they describe
  * @hidden
  */
 @Internal
-public record HostView(Node name, Node result, Optional<Node> version, Map<Node, Own> own) {
+public record HostView(Node name, Node result, Map<Node, Own> own) {
 
     /**
      * The statements about one resource that count.

@@ -11,8 +11,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.jena.atlas.iterator.Iter;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
@@ -29,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * One of the {@link Views} of a reasoner's graph, for one run of a query. Not thread-safe.
  *
- * <p>A query that uses {@code prov:specializationOf} asks about versions. It also sees the other versions of the judged provider, under
- * their generated IRIs, and each provider is a specialization of itself.
  *
  * @hidden
  */
@@ -47,7 +48,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
     private final Graph stored;
     private final Views views;
     private final Synonyms synonyms;
-    private final Optional<Set<Node>> readThroughVersions;
+    private final Set<Node> linksToVersions;
     private final Runnable meter;
     private @Nullable HostView view;
     private Map<Node, HostView.Own> own = Map.of();
@@ -55,37 +56,21 @@ public final class ViewGraph extends GraphBase implements GraphView {
     /**
      * Starts with the common view.
      *
-     * @param patterns those of the query
+     * @param linksToProviders the predicates whose object is {@code ?provider}. If the views keep generated IRIs, a statement with one
+     *     of them leads to a provider's versions as well as to its original IRI.
      * @param meter runs for each search, triple and followed edge, because a query can read for a long time without producing a row
      */
-    public ViewGraph(Graph stored, Views views, List<Triple> patterns, Runnable meter) {
-        this(TransitiveGraph.metered(stored, meter), views, readThroughVersions(patterns, views), meter);
-    }
-
-    private ViewGraph(Graph stored, Views views, Optional<Set<Node>> readThroughVersions, Runnable meter) {
-        this.stored = stored;
+    public ViewGraph(Graph stored, Views views, Set<Node> linksToProviders, Runnable meter) {
+        this.stored = TransitiveGraph.metered(stored, meter);
         this.views = views;
         this.synonyms = views.synonyms();
-        this.readThroughVersions = readThroughVersions;
+        this.linksToVersions = views.keepsGeneratedIris()
+                ? linksToProviders.stream()
+                        .filter(link -> !link.equals(VERSION_OF))
+                        .map(synonyms::nameOf)
+                        .collect(Collectors.toSet())
+                : Set.of();
         this.meter = meter;
-    }
-
-    /** Returns the predicates that a query reads at the end of a link to an original IRI, or empty if it has no such link. */
-    private static Optional<Set<Node>> readThroughVersions(List<Triple> patterns, Views views) {
-        Set<Node> originals = new HashSet<>();
-        for (Triple pattern : patterns) {
-            if (pattern.getPredicate().equals(VERSION_OF)) {
-                originals.add(pattern.getObject());
-            }
-        }
-        if (originals.isEmpty()) {
-            return Optional.empty();
-        }
-        Set<Node> predicates = new HashSet<>();
-        patterns.stream()
-                .filter(pattern -> originals.contains(pattern.getSubject()))
-                .forEach(pattern -> predicates.add(views.nameOf(pattern.getPredicate())));
-        return Optional.of(predicates);
     }
 
     /** Changes the view. No search may be open. */
@@ -101,7 +86,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
 
     @Override
     public Graph over(Graph base) {
-        return new ViewGraph(base, views, readThroughVersions, meter);
+        return new ViewGraph(base, views, linksToVersions, meter);
     }
 
     @Override
@@ -113,6 +98,23 @@ public final class ViewGraph extends GraphBase implements GraphView {
         Node subject = synonyms.nameOf(pattern.getSubject());
         Node predicate = synonyms.nameOf(pattern.getPredicate());
         Node object = synonyms.nameOf(pattern.getObject());
+        if (!linksToVersions.contains(predicate)) {
+            return stated(subject, predicate, object);
+        }
+        Iterator<Triple> toOriginals = object.isConcrete()
+                ? Iter.flatMap(views.originalOf(object).stream().iterator(), name -> stated(subject, predicate, name))
+                : stated(subject, predicate, object);
+        Iterator<Triple> toVersions = Iter.flatMap(
+                toOriginals,
+                triple -> views.keptVersionsOf(triple.getObject()).stream()
+                        .filter(version -> !object.isConcrete() || object.equals(version))
+                        .map(version -> Triple.create(triple.getSubject(), predicate, version))
+                        .iterator());
+        return WrappedIterator.create(
+                Iter.distinct(stated(subject, predicate, object).andThen(toVersions)));
+    }
+
+    private ExtendedIterator<Triple> stated(Node subject, Node predicate, Node object) {
         Map<Node, List<Node>> inverses = synonyms.inverses();
         if (inverses.isEmpty() || (predicate.isConcrete() && !inverses.containsKey(predicate))) {
             return new Search(subject, predicate, object);
@@ -143,23 +145,48 @@ public final class ViewGraph extends GraphBase implements GraphView {
                 : NiceIterator.emptyIterator();
     }
 
-    /** Returns whether a term is a version that the view shows under its generated IRI, if at all. */
+    /**
+     * Returns whether some matches with one subject hold together. They do not if the view has merged them from versions or copies that
+     * each contradict one of them.
+     */
+    public boolean holdTogether(Node subject, Supplier<List<Triple>> matches) {
+        List<Node> sources = own.containsKey(subject) ? List.of() : views.sourcesOf(subject);
+        if (sources.size() < 2) {
+            return true;
+        }
+        List<Triple> theirs = matches.get().stream()
+                .filter(match -> sources.stream()
+                        .anyMatch(source -> valuesOf(source, match).anyMatch(isObjectOf(match))))
+                .toList();
+        return sources.stream()
+                .anyMatch(source -> theirs.stream()
+                        .allMatch(match -> valuesOf(source, match).anyMatch(isObjectOf(match))
+                                || valuesOf(source, match).findAny().isEmpty()));
+    }
+
+    private Stream<Node> valuesOf(Node source, Triple match) {
+        meter.run();
+        return synonyms.spellingsOf(match.getPredicate()).stream()
+                .flatMap(predicate -> stored.stream(source, predicate, Node.ANY))
+                .map(triple -> views.nameOf(triple.getObject()));
+    }
+
+    private Predicate<Node> isObjectOf(Triple match) {
+        return synonyms.nameOf(match.getObject())::sameValueAs;
+    }
+
+    /** Returns whether a term is a version that the view hides. */
     private boolean isOtherVersion(Node term, Node name) {
         HostView.Own described = own.get(name);
         return described != null && !described.subjects().contains(term) && views.isVersion(term);
     }
 
     /** Returns whether a triple about an original IRI counts although the hosts have statements of their own about it. */
-    private boolean isShared(Node predicate, Node object, Node name, HostView.Own described) {
+    private static boolean isShared(Node predicate, Node object, HostView.Own described) {
         boolean isAxiom = predicate.equals(RDF.Nodes.type)
                 ? !object.isURI() || Facts.isSchemaTerm(object.getURI())
                 : !predicate.isURI() || Facts.isSchemaTerm(predicate.getURI());
-        return (isAxiom && described.hasAxioms())
-                || (readThroughVersions.isPresent()
-                        && view != null
-                        && view.version().isPresent()
-                        && view.name().equals(name)
-                        && (!predicate.isConcrete() || readThroughVersions.get().contains(predicate)));
+        return isAxiom && described.hasAxioms();
     }
 
     /** Finds the matches of one pattern. Only the triples that several stored ones can yield are remembered, to skip duplicates. */
@@ -193,7 +220,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
         private List<Node> subjectsFor(Node name) {
             HostView.Own described = own.get(name);
             if (described != null) {
-                return isShared(predicate, object, name, described)
+                return isShared(predicate, object, described)
                         ? union(described.subjects(), synonyms.spellingsOf(name))
                         : described.subjects();
             }
@@ -258,24 +285,10 @@ public final class ViewGraph extends GraphBase implements GraphView {
             Node to = views.nameOf(triple.getObject());
             boolean isLinkToOriginal =
                     from.equals(to) && link.equals(VERSION_OF) && views.isVersion(triple.getSubject());
-            if (isLinkToOriginal && readThroughVersions.isEmpty()) {
+            if (isLinkToOriginal
+                    || isOtherVersion(triple.getObject(), to)
+                    || (!areCandidatesOwn && !counts(triple, from, link))) {
                 return null;
-            }
-            if (isOtherVersion(triple.getObject(), to)) {
-                if (readThroughVersions.isEmpty()) {
-                    return null;
-                }
-                to = triple.getObject();
-            }
-            if (subject.equals(triple.getSubject()) && views.isVersion(subject)) {
-                from = subject;
-            } else if (readThroughVersions.isPresent() && isOtherVersion(triple.getSubject(), from)) {
-                from = triple.getSubject();
-            } else if (!areCandidatesOwn && !counts(triple, from, link)) {
-                return null;
-            }
-            if (object.isURI() && object.equals(triple.getObject())) {
-                to = views.isVersion(object) ? object : to;
             }
             if ((subject.isConcrete() && !subject.equals(from))
                     || (predicate.isConcrete() && !predicate.equals(link))
@@ -302,7 +315,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
             return described.subjects().contains(source)
                     || (!views.isCopy(source)
                             && !views.isVersion(source)
-                            && isShared(link, triple.getObject(), name, described));
+                            && isShared(link, triple.getObject(), described));
         }
 
         private boolean mayRepeat(Triple triple, Triple named) {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.Diagnostics;
+import io.tagbahn.semantics.SparqlSelector;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
@@ -25,7 +25,8 @@ class TermWarningLogTest {
     void unknownValuesShareOneWarningAndHideNoTermOfTheQuery() {
         List<String> logged = new CopyOnWriteArrayList<>();
         logger.setFilter(line -> logged.add(line.getMessage()));
-        TermWarningLog warnings = new TermWarningLog(Set.of("urn:curency"));
+        TermWarningLog warnings =
+                new TermWarningLog(SparqlSelector.parse("SELECT ?provider { ?provider <urn:curency> ?currency }"));
 
         for (String term : List.of("urn:XAA", "urn:XAB", "urn:curency", "urn:XAC", "urn:curency")) {
             warnings.report(

@@ -13,6 +13,7 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPeers;
+import io.tagbahn.semantics.description.NamedParts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -40,6 +41,9 @@ final class HostWatches {
     private static final int SMALL_WATCHES_MAX = 32;
 
     private static final int TAGS_PER_WATCH_MAX = 256;
+
+    /** The factor by which other statements may enlarge a watch of types. */
+    private static final int WATCH_GROWTH_MAX = 8;
 
     /**
      * What is known about the hosts of one tag.
@@ -171,14 +175,28 @@ final class HostWatches {
         }
         List<WatchedTag> all = new ArrayList<>(unwatched);
         unwatched.clear();
+        int tagsMax = tagsPerWatch(all);
+        if (tagsMax > TAGS_PER_WATCH_MAX) {
+            all.sort(Comparator.comparing(tag -> tag.spelling)); // so that a host that comes or goes wakes one watch
+        }
         int from = 0;
         for (List<String> part :
-                TagHosts.parts(runtime, all.stream().map(tag -> tag.spelling).toList(), TAGS_PER_WATCH_MAX)) {
+                TagHosts.parts(runtime, all.stream().map(tag -> tag.spelling).toList(), tagsMax)) {
             batches.add(new Batch(
                     all.subList(from, from + part.size()),
                     part.size() == all.size() && 2 * part.size() <= TAGS_PER_WATCH_MAX));
             from += part.size();
         }
+    }
+
+    /** The statements of providers share the watches of their types, so that following them costs no further request. */
+    private static int tagsPerWatch(List<WatchedTag> all) {
+        long types = all.stream()
+                .filter(tag -> !tag.spelling.contains("> <") || NamedParts.isType(tag.spelling))
+                .count();
+        return types == 0
+                ? TAGS_PER_WATCH_MAX
+                : (int) (TAGS_PER_WATCH_MAX * Math.min(WATCH_GROWTH_MAX, (all.size() + types - 1) / types));
     }
 
     private void onResponse(Batch batch) {

@@ -343,17 +343,17 @@ final class ReasonerRuns {
         RunCost cost = new RunCost(client);
         List<InstanceId> moving = target.movingHosts();
         Function<Records, Result> conclude = records -> conclude(current, records, tags, withGraph);
-        CompletionStage<Result> work = CompletableFuture.supplyAsync(
-                        () -> cost.measure(() -> {
-                            List<String> wanted = incremental.attribute(current, withGraph, input);
+        CompletionStage<Result> work = CompletableFuture.completedFuture(input)
+                .thenComposeAsync(
+                        facts -> cost.<CompletionStage<Result>>measure(() -> {
+                            List<String> wanted = incremental.attribute(current, withGraph, facts);
                             return wanted.isEmpty()
                                     ? CompletableFuture.completedFuture(conclude.apply(Records.NONE))
                                     : withheld.read(wanted, moving)
                                             .thenApplyAsync(
                                                     records -> cost.measure(() -> conclude.apply(records)), worker);
                         }),
-                        worker)
-                .thenCompose(result -> result);
+                        worker);
         client.addCloseAction(closeAction); // only during the run, because nobody closes an index
         work.whenComplete((result, error) -> {
             client.removeCloseAction(closeAction);

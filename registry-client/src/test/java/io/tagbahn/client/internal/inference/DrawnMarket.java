@@ -121,7 +121,13 @@ final class DrawnMarket {
         String described = isDescribed ? String.join(" .\n", facts) + " ." : "";
         String plain = !isDescribed
                 ? String.join(" .\n", facts) + " ."
-                : kind == 0 ? pick(provider + " :days 2 .", provider() + " :suspended true .") : "";
+                : kind == 0
+                        ? pick(
+                                provider + " :days 2 .",
+                                provider() + " :suspended true .",
+                                ":offer0 :fee 0.3 .",
+                                ":EUR :zone :US .")
+                        : "";
         List<String> tags = new ArrayList<>();
         if (isDescribed) {
             tags.addAll(List.of(TestShop.describe(described, provider)));
@@ -173,6 +179,10 @@ final class DrawnMarket {
                         "FILTER NOT EXISTS { ?provider :suspended true }",
                         "MINUS { ?provider :suspended true }",
                         "FILTER NOT EXISTS { :audit :blocks ?provider }",
+                        "{ ?x# :days ?y# BIND (?x# AS ?provider) }",
+                        "{ VALUES ?x# { 1 } MINUS { ?provider :days ?x# } }",
+                        "FILTER EXISTS { ?provider a ?x# VALUES ?x# { <https://schema.org/PaymentService> :wallet } }",
+                        "FILTER NOT EXISTS { ?provider :offers/!(:currency|:price) 2 }",
                         "FILTER (?provider != " + provider() + ")",
                         "VALUES ?provider { :p0 :p1 :p2 }",
                         "VALUES (?provider ?x#) { (:p0 1) (UNDEF 3) } ?provider :days ?x# .",

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A host is judged by its own statements. */
 final class OwnStatementsTest {
@@ -127,6 +128,92 @@ final class OwnStatementsTest {
         assertThat(watches).hasSize(1);
         assertThat(node.recordReads).isZero();
         assertThat(inference.runsStarted).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{ SELECT ?provider { ?provider :offers [ :fee ?f ; :days ?d ] FILTER (?d < 5) } ORDER BY ?f LIMIT 1 }",
+                "{ SELECT ?provider { ?provider :fee ?f ; :days ?d FILTER (?d < 5) } ORDER BY ?f LIMIT 1 }",
+                "?provider :fee ?f { SELECT (MIN(?g) AS ?f) { [] :fee ?g ; :days ?d FILTER (?d < 5) } }",
+                "?provider :days 4 FILTER NOT EXISTS { [] :fee ?f ; :days ?d FILTER (?f < 4 && ?d < 4) }"
+            })
+    void providerDoesNotLoseToAMixtureOfItsRivalsVersions(String where) {
+        String provider = where.contains(":offers")
+                ? ":%s a :payment ; :offers :%1$s-offer . :%1$s-offer :fee %s ; :days %s ."
+                : ":%s a :payment ; :fee %s ; :days %s .";
+        node.register(1, describe(provider.formatted("acme", 1, 9)));
+        node.register(2, describe(provider.formatted("giro", 4, 4)));
+        LiveQuery live = inference.follow(selector("{" + where + "}"));
+
+        node.register(3, describe(provider.formatted("acme", 8, 2)));
+
+        inference.throughout(SETTLED, () -> assertThat(ports(answer(live))).containsExactly(2));
+    }
+
+    @Test
+    void plainTagsShareTheWatchesOfTheirProviders() {
+        Set<List<String>> watches = new HashSet<>();
+        node.onWatchResponse = (tags, peers) -> watches.add(tags);
+        for (int i = 0; i < 250; i++) {
+            node.register(i + 1, fact(":p" + i + " a :payment"), fact(":p" + i + " :settlementDays 1"));
+        }
+
+        assertThat(ports(answer(inference.follow(FAST)))).hasSize(250);
+
+        assertThat(watches).hasSize(1);
+    }
+
+    @Test
+    void partThatRefersToAnotherHostsResourceNeedsNoRecord() {
+        node.register(1, named("acme", "offer", 1));
+        node.register(2, fact(":EUR :minorUnits 2"));
+
+        assertThat(ports(answer(inference.follow(selector("{ ?provider :offers/:currency/:minorUnits 2 }")))))
+                .containsExactly(1);
+
+        assertThat(node.recordReads).isZero();
+    }
+
+    @Test
+    void hostsWithOneDescriptionKeepTheirPlainTagsAboutItsPart() {
+        List<String> shared = List.of(describe(":acme a :payment ; :offers :offer . :offer :currency :EUR ."));
+        for (int fee : List.of(1, 9)) {
+            node.register(
+                    fee,
+                    Stream.concat(shared.stream(), Stream.of(fact(":offer :fee " + fee)))
+                            .toArray(String[]::new));
+        }
+
+        assertThat(ports(answer(inference.follow(CHEAP)))).containsExactly(1);
+    }
+
+    @Test
+    void hostKeepsItsOwnLiteralOfACustomDatatype() {
+        node.register(1, fact(":acme a :payment"), fact(":acme :tier") + " \"a\"^^<urn:tier>");
+        node.register(2, fact(":acme a :payment"), fact(":acme :tier") + " \"b\"^^<urn:tier>");
+
+        assertThat(ports(answer(inference.follow(selector("{ ?provider :tier ?t FILTER (STR(?t) = 'a') }")))))
+                .containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "[(?p :offers ?o) (?list :blocks ?o) -> (?p rdf:type :cheap)]",
+                "[(?p :offers ?o) -> (?p :has ?o)] [(?p :has ?o) (?list :blocks ?o) -> (?p rdf:type :cheap)]",
+                "[(?p :offers ?o) (?q :offers ?o) notEqual(?p, ?q) -> (?p rdf:type :cheap)]"
+            })
+    void ruleStillRecognizesAPartOnWhichHostsDisagree(String rules) {
+        SimulatedInference joining =
+                new SimulatedInference(TestShop.rules(rules + " [(?o :fee ?f) -> (?o :price ?f)]"));
+        joining.node.register(1, named("acme", "offer", 1));
+        joining.node.register(2, named("globex", "offer", 9));
+        joining.node.register(3, named("initech", "other", 9));
+        joining.node.register(4, fact(":audit :blocks :offer"));
+
+        assertThat(ports(answer(joining.follow(MatchQuery.parse(TestShop.NS + "cheap")))))
+                .containsExactlyInAnyOrder(1, 2);
     }
 
     @Test

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.sparql;
+
+import java.util.function.UnaryOperator;
+import org.apache.jena.graph.Node;
+import org.apache.jena.sparql.algebra.Op;
+import org.apache.jena.sparql.algebra.Table;
+import org.apache.jena.sparql.algebra.TableFactory;
+import org.apache.jena.sparql.algebra.Transform;
+import org.apache.jena.sparql.algebra.TransformCopy;
+import org.apache.jena.sparql.algebra.Transformer;
+import org.apache.jena.sparql.algebra.op.OpBGP;
+import org.apache.jena.sparql.algebra.op.OpPath;
+import org.apache.jena.sparql.algebra.op.OpTable;
+import org.apache.jena.sparql.core.Substitute;
+import org.apache.jena.sparql.core.TriplePath;
+import org.apache.jena.sparql.engine.binding.Binding;
+import org.apache.jena.sparql.engine.binding.BindingBuilder;
+import org.apache.jena.sparql.expr.Expr;
+import org.apache.jena.sparql.expr.ExprTransform;
+import org.apache.jena.sparql.expr.ExprTransformCopy;
+import org.apache.jena.sparql.expr.ExprVar;
+import org.apache.jena.sparql.expr.NodeValue;
+import org.apache.jena.sparql.graph.NodeTransformLib;
+import org.apache.jena.sparql.path.P_Alt;
+import org.apache.jena.sparql.path.P_Inverse;
+import org.apache.jena.sparql.path.P_Link;
+import org.apache.jena.sparql.path.P_NegPropSet;
+import org.apache.jena.sparql.path.P_OneOrMore1;
+import org.apache.jena.sparql.path.P_ReverseLink;
+import org.apache.jena.sparql.path.P_Seq;
+import org.apache.jena.sparql.path.P_ZeroOrMore1;
+import org.apache.jena.sparql.path.P_ZeroOrOne;
+import org.apache.jena.sparql.path.Path;
+
+/** Replaces variables or terms throughout the algebra, including subqueries and {@code EXISTS}. */
+final class Substitutions {
+
+    private Substitutions() {}
+
+    /** Replaces variables, so that a new value needs no parsing or compiling. */
+    static Op bind(Op operation, Binding values) {
+        Transform patterns = new TransformCopy() {
+            @Override
+            public Op transform(OpBGP triples) {
+                return Substitute.substitute(triples, values);
+            }
+
+            @Override
+            public Op transform(OpPath path) {
+                return Substitute.substitute(path, values);
+            }
+        };
+        ExprTransform expressions = new ExprTransformCopy() {
+            @Override
+            public Expr transform(ExprVar variable) {
+                return variable.copySubstitute(values);
+            }
+        };
+        return Transformer.transform(patterns, expressions, operation);
+    }
+
+    /** Replaces terms. ARQ's own function skips negated paths, and {@code VALUES} within {@code EXISTS}. */
+    static Op rename(Op operation, UnaryOperator<Node> names) {
+        Transform patterns = new TransformCopy() {
+            @Override
+            public Op transform(OpBGP triples) {
+                return new OpBGP(NodeTransformLib.transform(names::apply, triples.getPattern()));
+            }
+
+            @Override
+            public Op transform(OpPath pattern) {
+                TriplePath path = pattern.getTriplePath();
+                return new OpPath(new TriplePath(
+                        names.apply(path.getSubject()), rename(path.getPath(), names), names.apply(path.getObject())));
+            }
+
+            @Override
+            public Op transform(OpTable values) {
+                if (values.isJoinIdentity()) {
+                    return values;
+                }
+                Table table = TableFactory.create(values.getTable().getVars());
+                values.getTable().rows().forEachRemaining(row -> {
+                    BindingBuilder renamed = Binding.builder();
+                    row.forEach((variable, value) -> renamed.add(variable, names.apply(value)));
+                    table.addBinding(renamed.build());
+                });
+                return OpTable.create(table);
+            }
+        };
+        ExprTransform expressions = new ExprTransformCopy() {
+            @Override
+            public Expr transform(NodeValue constant) {
+                Node name = names.apply(constant.asNode());
+                return name.equals(constant.asNode()) ? constant : NodeValue.makeNode(name);
+            }
+        };
+        return Transformer.transform(patterns, expressions, operation);
+    }
+
+    /** Only a negated set compares its predicates. The graph finds any other by all of its spellings. */
+    private static Path rename(Path path, UnaryOperator<Node> names) {
+        if (path instanceof P_NegPropSet negated) {
+            P_NegPropSet renamed = new P_NegPropSet();
+            negated.getFwdNodes().forEach(link -> renamed.add(new P_Link(names.apply(link))));
+            negated.getBwdNodes().forEach(link -> renamed.add(new P_ReverseLink(names.apply(link))));
+            return renamed;
+        } else if (path instanceof P_Seq both) {
+            return new P_Seq(rename(both.getLeft(), names), rename(both.getRight(), names));
+        } else if (path instanceof P_Alt either) {
+            return new P_Alt(rename(either.getLeft(), names), rename(either.getRight(), names));
+        } else if (path instanceof P_Inverse inverse) {
+            return new P_Inverse(rename(inverse.getSubPath(), names));
+        } else if (path instanceof P_ZeroOrOne repeated) {
+            return new P_ZeroOrOne(rename(repeated.getSubPath(), names));
+        } else if (path instanceof P_ZeroOrMore1 repeated) {
+            return new P_ZeroOrMore1(rename(repeated.getSubPath(), names));
+        } else if (path instanceof P_OneOrMore1 repeated) {
+            return new P_OneOrMore1(rename(repeated.getSubPath(), names));
+        }
+        return path;
+    }
+}
