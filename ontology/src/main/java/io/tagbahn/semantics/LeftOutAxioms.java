@@ -22,8 +22,9 @@ import org.apache.jena.graph.Graph;
 import org.apache.jena.sparql.graph.GraphFactory;
 
 /**
- * Refuses a description that needs one of its own axioms, which its tags leave out. It needs an axiom if one of its types, properties
- * or values would match a further term with that axiom than it does with the ontologies alone.
+ * Refuses a description that needs one of its own axioms, which its tags leave out. It needs an axiom if one of its types or
+ * properties would match a further term with that axiom than it does with the ontologies alone. Axioms about values do not count,
+ * because published descriptions often link their values to other vocabularies.
  */
 final class LeftOutAxioms {
 
@@ -67,7 +68,7 @@ final class LeftOutAxioms {
         }
         LeftOutAxioms axioms = new LeftOutAxioms(description.axioms(), closure, memory);
         if (!axioms.edges.isEmpty()) {
-            objectsOf(description).forEach(objects -> axioms.checkMatches(objects, closure.terms()));
+            typesOf(description).forEach(types -> axioms.checkMatches(types, closure.terms()));
             description.facts().stream()
                     .map(fact -> fact.predicate().value())
                     .distinct()
@@ -75,26 +76,19 @@ final class LeftOutAxioms {
         }
     }
 
-    /** Groups the types of each resource, and the values of each of its properties. A query needs only one of a group to match. */
-    private static Set<Set<String>> objectsOf(SourceStatements description) {
-        Map<List<Iri>, Set<String>> groups = new HashMap<>();
+    /** Groups the types of each resource. A query needs only one of a group to match. */
+    private static Set<Set<String>> typesOf(SourceStatements description) {
+        Map<Iri, Set<String>> groups = new HashMap<>();
         // A type that is a class expression is among the axioms.
         for (List<Statement> statements : List.of(description.facts(), description.axioms())) {
             for (Statement statement : statements) {
-                if (statement.object() instanceof Iri object && isMatchedByObject(statement, object)) {
-                    groups.computeIfAbsent(List.of(statement.subject(), statement.predicate()), key -> new TreeSet<>())
+                if (statement.object() instanceof Iri object && Facts.isType(statement.predicate())) {
+                    groups.computeIfAbsent(statement.subject(), key -> new TreeSet<>())
                             .add(object.value());
                 }
             }
         }
         return new HashSet<>(groups.values());
-    }
-
-    /** No ontology could say anything about a local value, and a link such as {@code rdfs:seeAlso} selects no provider. */
-    private static boolean isMatchedByObject(Statement statement, Iri object) {
-        return Facts.isType(statement.predicate())
-                || !(SourceStatements.isLocal(object.value())
-                        || Facts.isStandard(statement.predicate().value()));
     }
 
     private void addEdges(Axiom axiom) {

@@ -55,7 +55,6 @@ final class LeftOutAxiomsTest {
             :acme a :mine . :payment owl:unionOf (:mine :other) .                   | unionOf> <urn:shop:mine>
             :acme a :mine . :mine rdfs:subClassOf [ owl:intersectionOf (:card) ] .  | intersectionOf> <urn:shop:card>
             :acme a :visa ; :offers [ a :mine ] . :mine rdfs:subClassOf :visa .     | subClassOf> <urn:shop:visa>
-            :acme a :visa ; :accepts :euro . :euro owl:sameAs :eur .                | sameAs> <urn:shop:eur>
             :acme a :visa ; :cost 1 . :cost rdfs:subPropertyOf :fee .               | subPropertyOf> <urn:shop:fee>
             :acme a :visa ; :takes :eur . :takenBy owl:inverseOf :takes .           | inverseOf> <urn:shop:takes>
             :acme a :visa ; :peer :giro . :peer a owl:SymmetricProperty .           | SymmetricProperty>
@@ -88,6 +87,10 @@ final class LeftOutAxiomsTest {
                 ":acme a :mine . :mine rdfs:subClassOf [ a owl:Restriction ; owl:onProperty :fee ; owl:hasValue :eur ] .",
                 ":acme a :mine . :mine rdfs:subClassOf [ owl:unionOf (:card :other) ] ; skos:closeMatch :card .",
                 ":acme a :mine . owl:Thing rdfs:subClassOf :payment .",
+                // These are about values.
+                ":acme a :visa ; :owner :corp . :corp a :company ; owl:sameAs <http://www.wikidata.org/entity/Q1> .",
+                ":acme a :visa ; :accepts :eur . :eur owl:sameAs <http://dbpedia.org/resource/Euro> .",
+                ":acme a :visa ; :region :de . :de skos:broader :eu .",
                 // These add no match to the description's tags.
                 ":acme a :mine, :card . :mine rdfs:subClassOf :payment .",
                 ":acme a :mine . :other rdfs:subClassOf :payment ; rdfs:label \"Other\" .",
