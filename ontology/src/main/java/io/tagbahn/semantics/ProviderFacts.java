@@ -13,6 +13,7 @@ import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.rules.PredicateSet;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,9 @@ public final class ProviderFacts {
 
     /** The facts that the host has registered. Unlike a set, a model's graph compares them as the reasoner's does. */
     private final Graph registered = ModelFactory.createDefaultModel().getGraph();
+
+    /** The same facts as text, because a graph does not find a literal whose datatype Jena does not know. */
+    private final Set<String> registeredSpellings = new HashSet<>();
 
     private ProviderFacts(Closure closure, PredicateSet queried) {
         this.queried = queried;
@@ -98,12 +102,10 @@ public final class ProviderFacts {
         boolean isRead =
                 closure.facts().filter(facts -> facts.contains(tag.spelling())).isPresent();
         if (isRead) {
-            Node subject = FactInput.nodeOf(tag.subject());
-            subjects.add(subject);
-            registered.add(
-                    subject,
-                    FactInput.nodeOf(Facts.isType(tag.predicate()) ? Statement.RDF_TYPE : tag.predicate()),
-                    FactInput.nodeOf(tag.object()));
+            Triple fact = FactInput.tripleOf(tag.spelling());
+            subjects.add(fact.getSubject());
+            registered.add(fact);
+            registeredSpellings.add(spelling(fact));
         }
         if (Facts.isLinkToOriginal(tag)) {
             return;
@@ -145,7 +147,7 @@ public final class ProviderFacts {
                             subject,
                             triple.getPredicate(),
                             originals.getOrDefault(triple.getObject(), triple.getObject())))
-                    .filterDrop(registered::contains)
+                    .filterDrop(triple -> registered.contains(triple) || registeredSpellings.contains(spelling(triple)))
                     .forEach(triple -> addKnown(triple, described.contains(subject), graph));
         }
     }
