@@ -137,17 +137,14 @@ class DescriptionTest {
     }
 
     @Test
-    void sharedStatementsAndAxiomsGetOneWarningEach() {
+    void axiomsGetOneWarningAndStatementsAboutOtherIrisNone() {
         String facts =
                 ":acme a :payment ; rdfs:label 'Acme' ; owl:deprecated true ; :of :bank . :bank a :bank ; :in :EU .";
         Description description =
                 describe(facts + ":acme owl:sameAs :giro . :x owl:equivalentClass [ owl:unionOf ( :y :z ) ] .");
         assertThat(description).isEqualTo(describe(facts));
         assertThat(description.tags()).hasSize(7).allMatch(TagReasoner::isFact);
-        assertThat(description.warnings())
-                .satisfiesExactly(
-                        shared -> assertThat(shared).contains("2 in all", "use a blank node"),
-                        axioms -> assertThat(axioms).contains("7 in all", "upload them"));
+        assertThat(description.warnings()).singleElement().asString().contains("7 in all", "upload them");
     }
 
     @Test

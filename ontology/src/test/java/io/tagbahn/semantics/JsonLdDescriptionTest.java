@@ -119,8 +119,8 @@ final class JsonLdDescriptionTest {
     }
 
     private static List<String> warnings(FactGraph facts, String path) {
-        return Diagnostics.from(TestFacts.select(facts, "{ ?provider " + path + " ?value }")
-                        .diagnostics())
+        return Diagnostics.from(
+                        TestFacts.select(facts, "{ ?provider " + path + " [] }").diagnostics())
                 .termWarnings();
     }
 
