@@ -39,12 +39,12 @@ class RankingTest {
             '9.00' 0.25 '-.5' '+10.'              | c b a d | d a b c |
             '9.00' 9.0 9 9e0                      | a=b=c=d | a=b=c=d |
             0.1 '0.1'^^xsd:float 0.10000000000000000001 | a=b c | c a=b |
-            '1.2.3' '1.2' 2                       | b c a   | c b a   | #a' has a string
-            'NaN' '1e3' 1                         | c b a   | c a b   | #a' has a string
-            '1'@en 2 3                            | b c a   | c b a   | #a' has a string
-            :free 2 3                             | b c a   | c b a   | #a' has a resource
-            true 2 3                              | b c a   | c b a   | #a' has a boolean
-            'May' '2030-01-01'^^xsd:date '2031-01-01'^^xsd:date | b c a | c b a | #a' has a string
+            '1.2.3' '1.2' 2                       | b c a   | c b a   | #a', the sort key ?fee is a string
+            'NaN' '1e3' 1                         | c b a   | c a b   | #a', the sort key ?fee is a string
+            '1'@en 2 3                            | b c a   | c b a   | #a', the sort key ?fee is a string
+            :free 2 3                             | b c a   | c b a   | #a', the sort key ?fee is a resource
+            true 2 3                              | b c a   | c b a   | #a', the sort key ?fee is a boolean
+            'May' '2030-01-01'^^xsd:date '2031-01-01'^^xsd:date | b c a | c b a | #a', the sort key ?fee is a string
             'b' 'a' 'c'                           | b a c   | c a b   |
             """)
     void numbersAndDecimalStringsComeFirst(String fees, String ascending, String descending, @Nullable String warning) {
@@ -58,6 +58,26 @@ class RankingTest {
         assertThat(found.diagnostics())
                 .hasSize(warning == null ? 0 : 1)
                 .allSatisfy(text -> assertThat(text).contains(warning));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            2032-01-01T00:00:00Z 2031-01-01 2030-01-01T00:00:00Z              | c b a | a b c
+            2031-01-01T23:59 2031-01-01T23:58:59.5 2031-01-02                 | b a c | c a b
+            2031-01-01T01:00+02:00 2031-01-01 2031-01-01T00:00Z               | a b=c | b=c a
+            2031-01-01-01:00 2031-01-01T00:00:00.1 2030-12-31T24:00:00        | c b a | a b c
+            soon 2031-01-01T25:00 2031-01-01                                  | c b a | c a b
+            """)
+    void datesOfSchemaOrgRankByTime(String dates, String ascending, String descending) {
+        FactGraph graph = graphWithFees(
+                dates.replaceAll("\\S+", "'$0'^^<http://schema.org/Date>").split(" "));
+
+        Providers found = TestFacts.select(graph, "{ ?provider :fee ?date } ORDER BY ?date");
+
+        assertThat(ranking(found)).isEqualTo(ascending);
+        assertThat(ranking(TestFacts.select(graph, "{ ?provider :fee ?date } ORDER BY DESC(?date)")))
+                .isEqualTo(descending);
+        assertThat(found.diagnostics()).hasSize(dates.contains("soon") ? 1 : 0);
     }
 
     @Test

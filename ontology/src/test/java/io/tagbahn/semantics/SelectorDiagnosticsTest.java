@@ -24,10 +24,10 @@ class SelectorDiagnosticsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            { ?provider a :payment ; :fee ?fee } ORDER BY ?fee     | #typo' has a string for the sort key ?fee, where others have a number
-            { ?provider a :payment ; :since ?s } ORDER BY (1) ?s   | #typo' has a string for the sort key ?s, where others have a date
-            { ?provider :days ?d } ORDER BY (1 / ?d)               | #giro' has an error for the sort key ( 1 / ?d )
-            { ?provider :days ?d BIND (1 / ?d AS ?e) } ORDER BY ?e | #giro' has an error for the sort key ?e
+            { ?provider a :payment ; :fee ?fee } ORDER BY ?fee     | #typo', the sort key ?fee is a string, where others have a number
+            { ?provider a :payment ; :since ?s } ORDER BY (1) ?s   | #typo', the sort key ?s is a string, where others have a date
+            { ?provider :days ?d } ORDER BY (1 / ?d)               | #giro', the sort key ( 1 / ?d ) is an error
+            { ?provider :days ?d BIND (1 / ?d AS ?e) } ORDER BY ?e | #giro', the sort key ?e is an error
             """)
     void callersAreWarned(String query, String warning) {
         assertThat(Diagnostics.from(select(SHOP, query).diagnostics()).termWarnings())
@@ -83,6 +83,19 @@ class SelectorDiagnosticsTest {
         assertThat(select(TestFacts.graphOf(Reasoning.owl(), shop, descriptions), "{" + pattern + "}")
                         .diagnostics())
                 .isEmpty();
+    }
+
+    @Test
+    void narrowerValueMatchesOnlyThroughAPath() {
+        String broader = "<http://www.w3.org/2004/02/skos/core#broader>";
+        FactGraph graph = TestFacts.graphOf(
+                Reasoning.rdfs(),
+                List.of(TestOntologies.turtle("@prefix : <https://shop.example/ns#> . :de-AT " + broader + " :de .")),
+                List.of(":acme a :payment ; :language :de .", ":giro a :payment ; :language :de-AT ."));
+
+        assertThat(names(select(graph, "{ ?provider :language :de }"))).containsExactly("acme");
+        assertThat(names(select(graph, "{ ?provider :language/" + broader + "* :de }")))
+                .containsExactly("acme", "giro");
     }
 
     @Test

@@ -41,18 +41,18 @@ class SilentMismatchTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
-            FILTER (?fee < 5)                                           ; acme           ; #giro' makes the condition ?fee < 5 compare a string with a number
-            FILTER (?days > 2 && 5 > ?fee)                              ;                ; #post' makes the condition 5 > ?fee compare a number with a string
-            FILTER (?fee = 2)                                           ;                ; #giro' makes the condition ?fee = 2
-            FILTER (?fee = '1')                                         ;                ; #acme' makes the condition ?fee = "1" compare a number with a string
+            FILTER (?fee < 5)                                           ; acme           ; #giro', the condition ?fee < 5 compares a string with a number
+            FILTER (?days > 2 && 5 > ?fee)                              ;                ; #post', the condition 5 > ?fee compares a number with a string
+            FILTER (?fee = 2)                                           ;                ; #giro', the condition ?fee = 2
+            FILTER (?fee = '1')                                         ;                ; #acme', the condition ?fee = "1" compares a number with a string
             FILTER (?fee = '1' || ?days = '7')                          ;                ; #acme'
             FILTER (?fee IN (1, 2))                                     ; acme           ; #giro'
             FILTER (?fee != 2)                                          ; acme giro post ; #giro'
             FILTER (?fee NOT IN (1, 2))                                 ; giro post      ; #giro'
             FILTER (IF(?fee < 5, true, false))                          ; acme           ; #giro'
             BIND (?fee < 5 AS ?cheap) FILTER (?cheap)                   ; acme           ; #giro'
-            OPTIONAL { ?provider :until ?u FILTER (?u > 0) }            ; acme giro post ; #acme' makes the condition ?u > 0 compare a date with a number
-            FILTER NOT EXISTS { ?provider :fee ?f FILTER (?f > 0) }     ; giro post      ; #giro' makes the condition ?f > 0
+            OPTIONAL { ?provider :until ?u FILTER (?u > 0) }            ; acme giro post ; #acme', the condition ?u > 0 compares an xsd:date with a number
+            FILTER NOT EXISTS { ?provider :fee ?f FILTER (?f > 0) }     ; giro post      ; #giro', the condition ?f > 0
             """)
     void mismatchOfKindsGetsOneDiagnostic(String pattern, String expected, String warning) {
         Providers found = select(pattern);
@@ -62,8 +62,34 @@ class SilentMismatchTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ?days = 2 && ?fee < 5                     | a string with a number; convert the string, as in xsd:decimal(?x)
+            ?days = 3 && ?fee < 5                     | a string with a number; correct the facts or the query's value, or add a FILTER such as isNumeric
+            ?until < '2031-01-01'^^xsd:date           | an xsd:dateTime with an xsd:date; convert the date, as in xsd:dateTime(?x)
+            """)
+    void adviceFitsTheValues(String condition, String advice) {
+        assertThat(select("OPTIONAL { ?provider :until ?until } FILTER (?days = 3 || BOUND(?until)) FILTER (%s)"
+                                .formatted(condition))
+                        .diagnostics())
+                .singleElement()
+                .asString()
+                .endsWith(advice);
+    }
+
+    @Test
+    void providerIsNotBlamedForTheValueOfAnother() {
+        assertThat(select("FILTER (?days = 1) FILTER NOT EXISTS { :giro :fee ?f FILTER (?f < ?fee) }")
+                        .diagnostics())
+                .singleElement()
+                .asString()
+                .startsWith("in a row for 'https://shop.example/ns#acme', the condition ?f < ?fee compares");
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
+                "FILTER (xsd:decimal(?fee) < 5)",
+                "?provider :until ?u FILTER (xsd:dateTime(?u) < '2031-01-01T00:00:00Z'^^xsd:dateTime)",
                 "FILTER (isNumeric(?fee) && ?fee < 5)",
                 "FILTER (?fee < 5) FILTER isNumeric(?fee)",
                 "FILTER (?fee < 5 && DATATYPE(?fee) = xsd:integer)",
@@ -94,7 +120,7 @@ class SilentMismatchTest {
         assertThat(full.diagnostics())
                 .singleElement()
                 .asString()
-                .contains("#acme'", "a date")
+                .contains("#acme'", "an xsd:date")
                 .doesNotContain("2029");
         assertThat(graph.filterStoredRows(selector, budget(), Set.of())).contains(full);
     }

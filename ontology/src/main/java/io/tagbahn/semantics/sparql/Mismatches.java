@@ -59,7 +59,12 @@ final class Mismatches {
             .thenComparing(Mismatch::provider)
             .thenComparing(Mismatch::kinds);
 
-    /** @param provider the IRI of the row's provider, or empty */
+    /**
+     * A comparison that has failed.
+     *
+     * @param kinds the kinds of its values, followed by advice
+     * @param provider the IRI of the row's provider, or empty
+     */
     record Mismatch(String condition, String kinds, String provider) {}
 
     /** What the comparisons of one evaluation of a watched expression have met. */
@@ -125,7 +130,20 @@ final class Mismatches {
     private static String kindsOf(NodeValue one, NodeValue other) {
         String first = SortKey.kindOf(one);
         String second = SortKey.kindOf(other);
-        return first + " with " + (first.equals(second) ? "one of another type or language" : second);
+        return first + " with " + (first.equals(second) ? "one of another type or language" : second) + "; "
+                + conversionOf(one, other)
+                        .or(() -> conversionOf(other, one))
+                        .orElse("correct the facts or the query's value, or add a FILTER such as isNumeric");
+    }
+
+    /** Returns the advice to cast a value, if that makes it comparable with the other one. */
+    private static Optional<String> conversionOf(NodeValue value, NodeValue other) {
+        if (value.isString() && other.isNumber() && SortKey.spellsDecimal(value.getString())) {
+            return Optional.of("convert the string, as in xsd:decimal(?x)");
+        }
+        return value.isDate() && other.isDateTime()
+                ? Optional.of("convert the date, as in xsd:dateTime(?x)")
+                : Optional.empty();
     }
 
     /** Hands the mismatches of the outer filter to a consumer, with their rows, instead of reporting them. */
@@ -159,14 +177,10 @@ final class Mismatches {
 
     Optional<Diagnostic> diagnostic() {
         return Optional.ofNullable(least).map(mismatch -> {
-            String advice =
-                    mismatch.kinds + "; correct the facts or the query's value, or add a FILTER such as isNumeric";
+            String problem = "the condition " + mismatch.condition + " compares " + mismatch.kinds;
             return mismatch.provider.isEmpty()
-                    ? Diagnostic.doubtful(
-                            mismatch.condition, "the condition " + mismatch.condition + " compares " + advice)
-                    : Diagnostic.about(
-                            SortKeyKinds.nameOf(mismatch.provider),
-                            "makes the condition " + mismatch.condition + " compare " + advice);
+                    ? Diagnostic.doubtful(mismatch.condition, problem)
+                    : SortKeyKinds.aboutRow(mismatch.provider, problem);
         });
     }
 

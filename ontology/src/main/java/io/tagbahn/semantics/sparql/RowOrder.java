@@ -100,7 +100,7 @@ final class RowOrder {
 
     /**
      * Returns whether sorting leaves any subset of the groups in the order that it would have alone. Durations have no total
-     * order, and nor have times with and without a zone.
+     * order, and nor have times of day with and without a zone.
      */
     boolean isTotal(List<Group> groups) {
         for (int i = 0; i < keys.size(); i++) {

@@ -2,7 +2,12 @@
 package io.tagbahn.semantics.sparql;
 
 import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import javax.xml.datatype.DatatypeConstants;
+import javax.xml.datatype.XMLGregorianCalendar;
 import org.apache.jena.sparql.engine.binding.BindingComparator;
 import org.apache.jena.sparql.expr.NodeValue;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A row's value for one key of the outer {@code ORDER BY}.
  *
- * @param number the value of a {@link Tier#NUMBER}
+ * @param number the value of a {@link Tier#NUMBER}, or the seconds since the epoch of a {@link Tier#DATE}
  * @param value the value of any other term
  */
 record SortKey(
@@ -28,17 +33,18 @@ record SortKey(
     private static final BigDecimal INFINITY = BigDecimal.ONE.scaleByPowerOfTen(Integer.MAX_VALUE / 2);
 
     /**
-     * The places of the kinds of value in either direction. Numbers come before all other terms, and other typed values before
-     * strings. The rest is SPARQL's order, in which unbound variables and resources are less than literals.
+     * The places of the kinds of value in either direction. Numbers come before all other terms, and then dates, other typed values
+     * and strings. The rest is SPARQL's order, in which unbound variables and resources are less than literals.
      */
     enum Tier {
-        UNBOUND(0, 5),
+        UNBOUND(0, 6),
         NUMBER(1, 0),
-        RESOURCE(2, 4),
-        TYPED(3, 1),
-        STRING(4, 2),
-        UNCOMMON(5, 3),
-        FAILED(6, 6);
+        RESOURCE(2, 5),
+        DATE(3, 1),
+        TYPED(4, 2),
+        STRING(5, 3),
+        UNCOMMON(6, 4),
+        FAILED(7, 7);
 
         private final int ascending;
         private final int descending;
@@ -61,12 +67,29 @@ record SortKey(
             return Double.isNaN(real) ? FAILED : of(real > 0 ? INFINITY : INFINITY.negate());
         } else if (value.isString() && spellsDecimal(value.getString())) {
             return of(new BigDecimal(value.getString()));
+        } else if ((value.isDate() || value.isDateTime()) && value.getDateTime().getEon() == null) {
+            return new SortKey(Tier.DATE, epochSecondsOf(value.getDateTime()), null);
         }
         return new SortKey(tierOf(value), null, value);
     }
 
     private static SortKey of(BigDecimal number) {
         return new SortKey(Tier.NUMBER, number, null);
+    }
+
+    /** A date without a time counts as its midnight, and one without a zone as UTC, so that all dates have one order. */
+    private static BigDecimal epochSecondsOf(XMLGregorianCalendar date) {
+        long days = LocalDate.of(date.getYear(), date.getMonth(), 1).toEpochDay() + date.getDay() - 1;
+        long seconds = Duration.ofDays(days)
+                .plusHours(orZero(date.getHour()))
+                .plusMinutes(orZero(date.getMinute()) - orZero(date.getTimezone()))
+                .plusSeconds(orZero(date.getSecond()))
+                .toSeconds();
+        return BigDecimal.valueOf(seconds).add(Objects.requireNonNullElse(date.getFractionalSecond(), BigDecimal.ZERO));
+    }
+
+    private static long orZero(int field) {
+        return field == DatatypeConstants.FIELD_UNDEFINED ? 0 : field;
     }
 
     static boolean spellsDecimal(String text) {
@@ -84,7 +107,10 @@ record SortKey(
 
     /** Returns the kind of value, as messages name it. */
     String kind() {
-        return value != null ? kindOf(value) : number != null ? SortKeyKinds.NUMBER : SortKeyKinds.ERROR;
+        if (number != null) {
+            return tier == Tier.DATE ? "a date" : SortKeyKinds.NUMBER;
+        }
+        return value != null ? kindOf(value) : SortKeyKinds.ERROR;
     }
 
     static String kindOf(NodeValue value) {
@@ -95,9 +121,9 @@ record SortKey(
         } else if (value.isBoolean()) {
             return "a boolean";
         } else if (value.isDateTime()) {
-            return "a date with a time";
+            return "an xsd:dateTime";
         } else if (value.isDate()) {
-            return "a date";
+            return "an xsd:date";
         } else if (value.isDuration()) {
             return "a duration";
         }

@@ -47,18 +47,25 @@ final class SortKeyKinds {
                     .map(row -> row.provider().toString())
                     .min(Comparator.naturalOrder())
                     .orElseThrow();
-            warnings.add(Diagnostic.about(
-                    nameOf(first),
-                    "has " + kind + " for the sort key " + text
+            warnings.add(aboutRow(
+                    first,
+                    "the sort key " + text + " is " + kind
                             + expected.map(usual -> ", where others have " + usual)
                                     .orElse("")
-                            + ", so it is not ranked by value; correct its facts, or add a FILTER such as isNumeric"));
+                            + ", so the row is not ranked by value; correct the facts, or add a FILTER such as isNumeric"
+                            + (kind.equals(ERROR) ? "; to calculate with a string, write xsd:decimal(?x)" : "")));
         }
         return warnings;
     }
 
+    /** Names the provider only as the place of a problem, because a row can have the values of others. */
+    static Diagnostic aboutRow(String provider, String problem) {
+        String name = nameOf(provider);
+        return Diagnostic.doubtful(name, "in a row for '" + name + "', " + problem);
+    }
+
     /** Returns the IRI that a provider's description gives it, if there is one. */
-    static String nameOf(String iri) {
+    private static String nameOf(String iri) {
         return OwnedIri.parse(iri)
                 .map(OwnedIri::originalProvider)
                 .filter(original -> !OwnedIri.isUnnamed(original))

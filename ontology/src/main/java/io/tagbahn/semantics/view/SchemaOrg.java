@@ -5,6 +5,7 @@ import io.tagbahn.annotation.Internal;
 import io.tagbahn.semantics.description.Facts;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.jena.datatypes.xsd.XSDDatatype;
@@ -22,6 +23,9 @@ public final class SchemaOrg {
     private static final Set<String> DATES = Stream.of("http://schema.org/Date", "http://schema.org/DateTime")
             .flatMap(type -> Facts.withBothSchemes(type).stream())
             .collect(Collectors.toSet());
+
+    /** ISO 8601 lets a time end with its minutes, but XML Schema does not. */
+    private static final Pattern TIME_WITHOUT_SECONDS = Pattern.compile("T\\d\\d:\\d\\d(?!:)");
 
     private SchemaOrg() {}
 
@@ -43,9 +47,10 @@ public final class SchemaOrg {
         if (!term.isLiteral() || !DATES.contains(term.getLiteralDatatypeURI())) {
             return term;
         }
+        String text = TIME_WITHOUT_SECONDS.matcher(term.getLiteralLexicalForm()).replaceFirst("$0:00");
         return Stream.of(XSDDatatype.XSDdate, XSDDatatype.XSDdateTime)
-                .filter(type -> type.isValid(term.getLiteralLexicalForm()))
-                .map(type -> NodeFactory.createLiteralDT(term.getLiteralLexicalForm(), type))
+                .filter(type -> type.isValid(text))
+                .map(type -> NodeFactory.createLiteralDT(text, type))
                 .findFirst()
                 .orElse(term);
     }
