@@ -100,8 +100,8 @@ final class DescriptionCommandsTest {
         assertThat(refused.err()).contains("#one", "#two");
 
         Outcome chosen = TestingRun.of("to-tags", file, "--provider", ":two");
-        assertThat(chosen.out()).contains("#two~");
-        assertThat(chosen.err()).hasLineCount(1).contains("#one");
+        assertThat(chosen.out()).contains("#two~", "#one>");
+        assertThat(chosen.err()).isEmpty();
     }
 
     @Test
