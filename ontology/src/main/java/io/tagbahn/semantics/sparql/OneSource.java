@@ -13,7 +13,10 @@ import org.apache.jena.sparql.algebra.TransformCopy;
 import org.apache.jena.sparql.algebra.Transformer;
 import org.apache.jena.sparql.algebra.op.OpBGP;
 import org.apache.jena.sparql.algebra.op.OpFilter;
+import org.apache.jena.sparql.algebra.op.OpPath;
 import org.apache.jena.sparql.algebra.op.OpSequence;
+import org.apache.jena.sparql.core.BasicPattern;
+import org.apache.jena.sparql.core.TriplePath;
 import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.engine.binding.Binding;
 import org.apache.jena.sparql.expr.Expr;
@@ -22,6 +25,9 @@ import org.apache.jena.sparql.expr.ExprLib;
 import org.apache.jena.sparql.expr.ExprList;
 import org.apache.jena.sparql.expr.NodeValue;
 import org.apache.jena.sparql.function.FunctionEnv;
+import org.apache.jena.sparql.path.P_Link;
+import org.apache.jena.sparql.path.P_Seq;
+import org.apache.jena.sparql.path.Path;
 
 /**
  * The condition that the patterns about one subject {@linkplain ViewGraph#holdTogether hold together}. Without it, a query that compares
@@ -40,45 +46,68 @@ final class OneSource extends ExprFunctionN {
 
     /** Adds the condition to each block of patterns. */
     static Op require(Op operation, ViewGraph view) {
-        TransformCopy blocks = new TransformCopy() {
-            @Override
-            public Op transform(OpBGP block) {
-                return OpFilter.filterBy(conditionsOf(block, view), block);
-            }
-
-            @Override
-            public Op transform(OpSequence block, List<Op> parts) {
-                ExprList conditions = new ExprList();
-                List<Op> patterns = new ArrayList<>();
-                for (Op part : parts) {
-                    if (part instanceof OpFilter filter
-                            && filter.getExprs().getList().stream().allMatch(OneSource.class::isInstance)) {
-                        conditions.addAll(filter.getExprs());
-                        patterns.add(filter.getSubOp());
-                    } else {
-                        patterns.add(part);
-                    }
-                }
-                return OpFilter.filterBy(conditions, block.copy(patterns));
-            }
-        };
-        return Transformer.transform(blocks, operation);
+        return Transformer.transform(new Blocks(view), operation);
     }
 
-    private static ExprList conditionsOf(OpBGP block, ViewGraph view) {
-        Map<Node, List<Node>> bySubject = new LinkedHashMap<>();
-        for (Triple pattern : block.getPattern()) {
-            bySubject
-                    .computeIfAbsent(pattern.getSubject(), subject -> new ArrayList<>(List.of(subject)))
-                    .addAll(List.of(pattern.getPredicate(), pattern.getObject()));
+    private static final class Blocks extends TransformCopy {
+
+        private final ViewGraph view;
+        private int pathVariables;
+
+        Blocks(ViewGraph view) {
+            this.view = view;
         }
-        ExprList conditions = new ExprList();
-        bySubject.values().stream()
-                .filter(terms -> terms.size() > 3)
-                .map(terms ->
-                        new ExprList(terms.stream().map(ExprLib::nodeToExpr).toList()))
-                .forEach(arguments -> conditions.add(new OneSource(arguments, view)));
-        return conditions;
+
+        @Override
+        public Op transform(OpBGP block) {
+            return withConditions(block, List.of(block));
+        }
+
+        @Override
+        public Op transform(OpPath path) {
+            TriplePath whole = path.getTriplePath();
+            BasicPattern steps = new BasicPattern();
+            return spellOut(whole.getSubject(), whole.getPath(), whole.getObject(), steps) ? new OpBGP(steps) : path;
+        }
+
+        private boolean spellOut(Node from, Path path, Node to, BasicPattern steps) {
+            if (path instanceof P_Link link) {
+                steps.add(Triple.create(from, link.getNode(), to));
+                return true;
+            }
+            Node between = Var.alloc("?source" + pathVariables++); // like a blank node, which DISTINCT ignores
+            return path instanceof P_Seq sequence
+                    && spellOut(from, sequence.getLeft(), between, steps)
+                    && spellOut(between, sequence.getRight(), to, steps);
+        }
+
+        /** The conditions of the parts are replaced by those of the whole. */
+        @Override
+        public Op transform(OpSequence block, List<Op> parts) {
+            List<Op> patterns = parts.stream()
+                    .map(part -> part instanceof OpFilter filter ? filter.getSubOp() : part)
+                    .toList();
+            return withConditions(block.copy(patterns), patterns);
+        }
+
+        private Op withConditions(Op block, List<Op> parts) {
+            Map<Node, List<Node>> bySubject = new LinkedHashMap<>();
+            for (Op part : parts) {
+                for (Triple pattern :
+                        part instanceof OpBGP some ? some.getPattern().getList() : List.<Triple>of()) {
+                    bySubject
+                            .computeIfAbsent(pattern.getSubject(), subject -> new ArrayList<>(List.of(subject)))
+                            .addAll(List.of(pattern.getPredicate(), pattern.getObject()));
+                }
+            }
+            ExprList conditions = new ExprList();
+            bySubject.values().stream()
+                    .filter(terms -> terms.size() > 3)
+                    .map(terms ->
+                            new ExprList(terms.stream().map(ExprLib::nodeToExpr).toList()))
+                    .forEach(arguments -> conditions.add(new OneSource(arguments, view)));
+            return OpFilter.filterBy(conditions, block);
+        }
     }
 
     @Override

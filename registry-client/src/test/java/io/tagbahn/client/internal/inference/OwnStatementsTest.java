@@ -136,12 +136,15 @@ final class OwnStatementsTest {
                 "{ SELECT ?provider { ?provider :offers [ :fee ?f ; :days ?d ] FILTER (?d < 5) } ORDER BY ?f LIMIT 1 }",
                 "{ SELECT ?provider { ?provider :fee ?f ; :days ?d FILTER (?d < 5) } ORDER BY ?f LIMIT 1 }",
                 "?provider :fee ?f { SELECT (MIN(?g) AS ?f) { [] :fee ?g ; :days ?d FILTER (?d < 5) } }",
+                "?provider :offers/:days 4 FILTER NOT EXISTS { [] :days 2 ; :offers/:fee 1 }",
                 "?provider :days 4 FILTER NOT EXISTS { [] :fee ?f ; :days ?d FILTER (?f < 4 && ?d < 4) }"
             })
     void providerDoesNotLoseToAMixtureOfItsRivalsVersions(String where) {
-        String provider = where.contains(":offers")
-                ? ":%s a :payment ; :offers :%1$s-offer . :%1$s-offer :fee %s ; :days %s ."
-                : ":%s a :payment ; :fee %s ; :days %s .";
+        String provider = where.contains(":offers/")
+                ? ":%s a :payment ; :days %3$s ; :offers [ :fee %2$s ; :days %3$s ] ."
+                : where.contains(":offers")
+                        ? ":%s a :payment ; :offers :%1$s-offer . :%1$s-offer :fee %s ; :days %s ."
+                        : ":%s a :payment ; :fee %s ; :days %s .";
         node.register(1, describe(provider.formatted("acme", 1, 9)));
         node.register(2, describe(provider.formatted("giro", 4, 4)));
         LiveQuery live = inference.follow(selector("{" + where + "}"));
