@@ -49,8 +49,8 @@ final class TestFacts {
                 new AtomicLong()::incrementAndGet,
                 Duration.ofMillis(1),
                 () -> new InvalidArgument("query", "too slow"));
-        return graph.select(
-                SparqlSelector.parse(PREFIXES + "SELECT ?provider " + where).withTurtle(values), budget);
+        SparqlSelector selector = SparqlSelector.parse(PREFIXES + "SELECT ?provider " + where);
+        return graph.select(values.isEmpty() ? selector : selector.withTurtle(values), budget);
     }
 
     static List<String> names(Providers providers) {

@@ -288,8 +288,7 @@ class DescriptionAgreementTest {
                 .distinct()
                 .sorted()
                 .limit(versions)
-                .flatMap(fee ->
-                        fees.keySet().stream().filter(port -> fees.get(port).equals(fee)))
+                .flatMap(fee -> fees.keySet().stream().filter(port -> fee.equals(fees.get(port))))
                 .toList();
     }
 

@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -61,9 +62,16 @@ final class OracleSimulationTest {
     private final Set<Integer> drained = new HashSet<>();
     private final Map<Asked, LiveQuery> followed = new LinkedHashMap<>();
     private final Random random = new Random();
+
+    @SuppressWarnings("NullAway.Init") // set once the seed is known
     private DrawnMarket market;
+
+    @SuppressWarnings("NullAway.Init") // set once the seed is known
     private SimulatedInference inference;
+
+    @SuppressWarnings("NullAway.Init") // set once the seed is known
     private SelectorOracle.Verdicts verdicts;
+
     private int lastPort;
 
     static LongStream seeds() {
@@ -123,16 +131,17 @@ final class OracleSimulationTest {
 
     private void change() {
         int port = List.copyOf(hosts.keySet()).get(random.nextInt(hosts.size()));
+        DrawnMarket.Host host = Objects.requireNonNull(hosts.get(port));
         switch (random.nextInt(hosts.size() > 2 ? 6 : 4)) {
             case 0, 1 -> start(market.host(++lastPort));
-            case 2 -> start(DrawnMarket.replica(hosts.get(port), ++lastPort));
+            case 2 -> start(DrawnMarket.replica(host, ++lastPort));
             case 3 -> start(market.host(port));
             case 4 -> {
                 drained.add(port);
                 inference.node.withdrawn.add(port);
                 inference.node.register(
                         SimulatedClient.instance("pay", port).withStatus(InstanceStatus.DRAINING),
-                        hosts.get(port).tags().toArray(String[]::new));
+                        host.tags().toArray(String[]::new));
             }
             default -> {
                 hosts.remove(port);

@@ -18,6 +18,7 @@ import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
@@ -228,7 +229,9 @@ final class OwnStatementsTest {
         node.register(2, provider("acme", 9));
 
         inference.throughout(
-                SETTLED, () -> assertThat(ports(calls.get().answer())).containsExactly(1));
+                SETTLED,
+                () -> assertThat(ports(Objects.requireNonNull(calls.get()).answer()))
+                        .containsExactly(1));
     }
 
     @Test
