@@ -120,7 +120,7 @@ final class Comparisons {
                 && readsParameter(condition);
     }
 
-    /** The comparisons within an operand are evaluated when the rows are stored, where nothing watches them. */
+    /** The comparisons within an operand are evaluated when the rows are stored, and are not watched then. */
     private static Expr shallow(Expr condition) {
         return condition instanceof Watched mark
                 ? new Watched(mark.getArg(), mark.site, /* isDeep= */ false)
