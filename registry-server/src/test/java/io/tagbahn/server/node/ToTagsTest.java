@@ -46,7 +46,8 @@ class ToTagsTest {
             @prefix : <https://shop.example/ns#> .
             :acme a :payment ; :name "Café" ; :offers [ :fee 0.25 ], <#plan> .
             """;
-    private static final String TWO_ROOTS = ACME + ":giro a :payment .";
+    private static final String TWO_ROOTS =
+            ACME + ":giro a :payment . :cash <http://www.w3.org/2000/01/rdf-schema#subClassOf> :payment .";
 
     private static TestingWeb web;
     private static Discovery.Client client;
