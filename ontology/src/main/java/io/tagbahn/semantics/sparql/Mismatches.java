@@ -35,7 +35,6 @@ import org.apache.jena.sparql.expr.ExprFunction2;
 import org.apache.jena.sparql.expr.ExprList;
 import org.apache.jena.sparql.expr.ExprNotComparableException;
 import org.apache.jena.sparql.expr.NodeValue;
-import org.apache.jena.sparql.expr.nodevalue.XSDFuncOp;
 import org.apache.jena.sparql.function.FunctionEnv;
 import org.apache.jena.sparql.util.NodeUtils;
 import org.jspecify.annotations.Nullable;
@@ -281,7 +280,7 @@ final class Mismatches {
 
         boolean isMet(Binding row, FunctionEnv environment) {
             try {
-                return XSDFuncOp.effectiveBooleanValue(valueOf(row, environment));
+                return valueOf(row, environment).isSatisfied(row, environment);
             } catch (ExprEvalException e) {
                 return false;
             }

@@ -104,7 +104,7 @@ public final class QueriedGraph {
             Context context = budget.newContext(patternOrder::optimizer);
             context.set(ARQ.stageGenerator, patternOrder.stages());
             this.operation = Algebra.optimize(written, context);
-            this.execution = ExecutionContext.create(DatasetGraphFactory.wrap(view), view, context);
+            this.execution = ExecutionContext.create(DatasetGraphFactory.wrap(view), context);
         }
 
         void run(Consumer<Binding> action) {

@@ -172,7 +172,12 @@ public final class ViewGraph extends GraphBase implements GraphView {
     }
 
     private Predicate<Node> isObjectOf(Triple match) {
-        return synonyms.nameOf(match.getObject())::sameValueAs;
+        Node object = synonyms.nameOf(match.getObject());
+        return value -> value.equals(object) || areEqualLiterals(object, value);
+    }
+
+    private static boolean areEqualLiterals(Node one, Node other) {
+        return one.isLiteral() && other.isLiteral() && one.getLiteral().sameValueAs(other.getLiteral());
     }
 
     /** Returns whether a term is a version that the view hides. */
@@ -244,10 +249,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
         private Iterator<Triple> ownTriples() {
             return Iter.iter(own.values().iterator())
                     .flatMap(described -> described.triples().iterator())
-                    .filter(triple -> !object.isLiteral()
-                            || (triple.getObject().isLiteral()
-                                    && object.getLiteral()
-                                            .sameValueAs(triple.getObject().getLiteral())));
+                    .filter(triple -> !object.isLiteral() || areEqualLiterals(object, triple.getObject()));
         }
 
         @Override
