@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.sparql;
 
+import static io.tagbahn.semantics.sparql.ProviderQuery.PROVIDER;
+
 import io.tagbahn.semantics.view.ViewGraph;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.sparql.algebra.Op;
@@ -33,9 +38,14 @@ import org.apache.jena.sparql.path.Path;
  * The condition that the patterns about one subject {@linkplain ViewGraph#holdTogether hold together}. Without it, a query that compares
  * providers would join the fee of a rival's old version with the speed of its new one, and every real provider would lose to that.
  *
- * <p>Its arguments are the subject, followed by the predicate and the object of each pattern.
+ * <p>What the judged provider itself refers to has the facts of all hosts together, and is exempt.
+ *
+ * <p>Its arguments are {@code ?provider} if the block connects that to the subject, the subject, and the predicate and the object of each
+ * pattern.
  */
 final class OneSource extends ExprFunctionN {
+
+    private static final Node NO_PROVIDER = NodeValue.FALSE.asNode();
 
     private final ViewGraph view;
 
@@ -91,35 +101,58 @@ final class OneSource extends ExprFunctionN {
         }
 
         private Op withConditions(Op block, List<Op> parts) {
+            List<Triple> patterns = parts.stream()
+                    .flatMap(part -> part instanceof OpBGP some ? some.getPattern().getList().stream() : Stream.empty())
+                    .toList();
+            Set<Node> connected = connectedToProvider(patterns);
             Map<Node, List<Node>> bySubject = new LinkedHashMap<>();
-            for (Op part : parts) {
-                for (Triple pattern :
-                        part instanceof OpBGP some ? some.getPattern().getList() : List.<Triple>of()) {
-                    bySubject
-                            .computeIfAbsent(pattern.getSubject(), subject -> new ArrayList<>(List.of(subject)))
-                            .addAll(List.of(pattern.getPredicate(), pattern.getObject()));
-                }
+            for (Triple pattern : patterns) {
+                bySubject
+                        .computeIfAbsent(
+                                pattern.getSubject(),
+                                subject -> new ArrayList<>(
+                                        List.of(connected.contains(subject) ? PROVIDER : NO_PROVIDER, subject)))
+                        .addAll(List.of(pattern.getPredicate(), pattern.getObject()));
             }
             ExprList conditions = new ExprList();
             bySubject.values().stream()
-                    .filter(terms -> terms.size() > 3)
+                    .filter(terms -> terms.size() > 4)
                     .map(terms ->
                             new ExprList(terms.stream().map(ExprLib::nodeToExpr).toList()))
                     .forEach(arguments -> conditions.add(new OneSource(arguments, view)));
             return OpFilter.filterBy(conditions, block);
         }
+
+        private static Set<Node> connectedToProvider(List<Triple> patterns) {
+            Set<Node> connected = new HashSet<>(Set.of(PROVIDER));
+            int known;
+            do {
+                known = connected.size();
+                for (Triple pattern : patterns) {
+                    if (connected.contains(pattern.getSubject())) {
+                        connected.add(pattern.getObject());
+                    } else if (pattern.getObject().equals(PROVIDER)) {
+                        connected.add(pattern.getSubject());
+                    }
+                }
+            } while (connected.size() > known);
+            return connected;
+        }
     }
 
     @Override
     protected NodeValue evalSpecial(Binding row, FunctionEnv environment) {
-        Node subject = term(0, row);
-        return NodeValue.booleanReturn(view.holdTogether(subject, () -> {
-            List<Triple> matches = new ArrayList<>();
-            for (int i = 1; i < numArgs(); i += 2) {
-                matches.add(Triple.create(subject, term(i, row), term(i + 1, row)));
-            }
-            return matches;
-        }));
+        Node provider = term(0, row);
+        Node subject = term(1, row);
+        boolean isExempt = !provider.equals(NO_PROVIDER) && view.judges(provider);
+        return NodeValue.booleanReturn(isExempt
+                || view.holdTogether(subject, () -> {
+                    List<Triple> matches = new ArrayList<>();
+                    for (int i = 2; i < numArgs(); i += 2) {
+                        matches.add(Triple.create(subject, term(i, row), term(i + 1, row)));
+                    }
+                    return matches;
+                }));
     }
 
     private Node term(int position, Binding row) {

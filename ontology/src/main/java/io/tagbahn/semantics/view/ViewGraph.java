@@ -134,12 +134,15 @@ public final class ViewGraph extends GraphBase implements GraphView {
                         && !new Search(triple.getSubject(), predicate, triple.getObject()).hasNext());
     }
 
+    public boolean judges(Node provider) {
+        return view == null
+                ? !views.commonProvidersOf(provider).isEmpty()
+                : !provider.isConcrete() || provider.equals(view.name());
+    }
+
     private ExtendedIterator<Triple> judged(Node provider) {
         HostView present = view;
-        boolean isJudged = present == null
-                ? !views.commonProvidersOf(provider).isEmpty()
-                : !provider.isConcrete() || provider.equals(present.name());
-        return isJudged
+        return judges(provider)
                 ? WrappedIterator.create(
                         Iter.of(Triple.create(present == null ? provider : present.name(), JUDGED, JUDGED)))
                 : NiceIterator.emptyIterator();

@@ -156,6 +156,16 @@ final class OwnStatementsTest {
     }
 
     @Test
+    void resourceOfWhichAHostSaysNothingHasTheFactsOfAllOthers() {
+        node.register(1, describe(":acme a :card ; :via :bank . :bank :zone :EU ; :rating 1 ."));
+        node.register(2, describe(":giro a :card ; :via :bank . :bank :zone :US ; :rating 5 ."));
+        node.register(3, describe(":post a :card ; :via :bank ."));
+
+        assertThat(ports(answer(inference.follow(selector("{ ?provider :via [ :zone :EU ; :rating 5 ] }")))))
+                .containsExactly(3);
+    }
+
+    @Test
     void plainTagsShareTheWatchesOfTheirProviders() {
         Set<List<String>> watches = new HashSet<>();
         node.onWatchResponse = (tags, peers) -> watches.add(tags);
