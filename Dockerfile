@@ -11,8 +11,8 @@
 # Run other commands the same way, or with docker exec in the node's container. Without a command, the node exits and
 # lists the access settings that it needs.
 
-# The build image needs JDK 17 or newer, with its jmods.
-ARG BUILD_IMAGE=eclipse-temurin:17-jdk
+# The build image needs JDK 25 or newer.
+ARG BUILD_IMAGE=eclipse-temurin:25-jdk
 # The base image needs glibc, a POSIX shell and the core utilities. The health checks of docker-compose.yml and of
 # planned stacks need bash and grep.
 ARG BASE_IMAGE=debian:bookworm-slim
@@ -28,12 +28,12 @@ COPY . .
 RUN TAGBAHN_CDS=off TAGBAHN_MAVEN_ARGS="${TAGBAHN_MAVEN_ARGS} -Parchive -Dgit.commit=${TAGBAHN_COMMIT}" ./tagbahn --version
 RUN [ -s cli/target/tagbahn/sbom.cdx.json ] \
     || echo "WARNING: this image has no bill of materials. Remove --offline from TAGBAHN_MAVEN_ARGS to include it." >&2
-# Link a runtime with the modules that jdeps finds, plus elliptic curves for TLS and jcmd for diagnostics
+# Link a runtime with the modules that jdeps finds, plus jcmd for diagnostics
 # (docker exec NODE jcmd 1 Thread.print). jdeps prints its warnings before the list.
 RUN set -eu; lib=cli/target/tagbahn/lib; \
-    modules=$(jdeps --ignore-missing-deps --multi-release 17 --print-module-deps "$lib"/*.jar | tail -n 1); \
-    jlink --add-modules "$modules,jdk.crypto.ec,jdk.jcmd" --output /opt/java \
-        --strip-java-debug-attributes --no-header-files --no-man-pages --compress=2; \
+    modules=$(jdeps --ignore-missing-deps --multi-release 25 --print-module-deps "$lib"/*.jar | tail -n 1); \
+    jlink --add-modules "$modules,jdk.jcmd" --output /opt/java \
+        --strip-java-debug-attributes --no-header-files --no-man-pages --compress=zip-6; \
     /opt/java/bin/java -Xshare:dump
 
 FROM ${BASE_IMAGE}

@@ -24,11 +24,11 @@ x-service: &service
   security_opt: ["no-new-privileges:true"]
 
 # Succeeds if any of the hosts ($3 and on) answers a GET of the port ($1) and path ($2) with 200. The image has no curl, and a
-# tagbahn command would start a JVM for each check.
+# tagbahn command would start a JVM for each check. The lookup counts as a person's, so it blocks no drain.
 x-http-check: &http-check |
   for host in "$${@:3}"; do
     exec 3<>"/dev/tcp/$$host/$$1" &&
-      printf 'GET %s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' "$$2" >&3 &&
+      printf 'GET %s HTTP/1.1\r\nHost: localhost\r\nTagbahn-Caller-Kind: person\r\nConnection: close\r\n\r\n' "$$2" >&3 &&
       read -r -t 3 _ status _ <&3 && [ "$$status" = 200 ] && exit 0
   done
   exit 1
@@ -65,7 +65,7 @@ services:
     build:
       context: .
       args:
-        BUILD_IMAGE: ${BUILD_IMAGE:-eclipse-temurin:17-jdk}
+        BUILD_IMAGE: ${BUILD_IMAGE:-eclipse-temurin:25-jdk}
         BASE_IMAGE: ${BASE_IMAGE:-debian:bookworm-slim}
         TAGBAHN_MAVEN_ARGS: ${TAGBAHN_MAVEN_ARGS:-}
         TAGBAHN_COMMIT: ${TAGBAHN_COMMIT:-}

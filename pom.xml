@@ -37,6 +37,7 @@
   <modules>
     <module>bom</module>
     <module>tests/support</module>
+    <module>model</module>
     <module>ontology</module>
     <module>thrift</module>
     <module>bench/history</module>
@@ -53,30 +54,30 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
 
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
     <awaitility.version>4.4.1</awaitility.version>
     <caffeine.version>3.3.1</caffeine.version>
     <dnsjava.version>3.7.1</dnsjava.version>
-    <!-- Newer versions of Error Prone, and Jena 6, need Java 21. -->
-    <errorprone.version>2.42.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <fabric8.version>8.0.0</fabric8.version>
     <gson.version>2.15.0</gson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.1</jackson.version>
-    <jackson3.version>3.2.3</jackson3.version>
+    <jackson3.version>3.3.1</jackson3.version>
+    <!-- Jena 6.0 to 6.4 would change or refuse some stored ontologies; see StoredDocumentsTest. -->
     <jena.version>5.6.0</jena.version>
     <jmh.version>1.37</jmh.version>
-    <json-schema-validator.version>1.5.9</json-schema-validator.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <micrometer.version>1.18.1</micrometer.version>
     <!-- The version that Micrometer depends on. -->
     <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
     <netty.version>4.2.22.Final</netty.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
@@ -90,9 +91,6 @@
 
     <!-- Whether the API comparison also fails on changes that break only recompilation. -->
     <api.sourceCompatible>true</api.sourceCompatible>
-
-    <!-- Disables warnings that only newer compilers have; see the profile "newer-compiler". -->
-    <lint.newer/>
 
     <!-- JUnit tag expressions that select tests; the profiles "extended", "slow" and "all-tests" change them. -->
     <test.groups/>
@@ -121,6 +119,11 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>io.tagbahn</groupId>
+        <artifactId>tagbahn-model</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.tagbahn</groupId>
         <artifactId>tagbahn-ontology</artifactId>
@@ -286,7 +289,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- The version that fabric8 depends on. From JDK 21 on, Vert.x asks for an older one. -->
+      <!-- fabric8, Vert.x and the schema validator ask for different versions. -->
       <dependency>
         <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
@@ -305,7 +308,7 @@
         <exclusions>
           <!-- We have no YAML schemas. -->
           <exclusion>
-            <groupId>com.fasterxml.jackson.dataformat</groupId>
+            <groupId>tools.jackson.dataformat</groupId>
             <artifactId>jackson-dataformat-yaml</artifactId>
           </exclusion>
         </exclusions>
@@ -375,6 +378,16 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-lang3</artifactId>
         <version>3.22.0</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>1.23.0</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>2.22.0</version>
       </dependency>
       <dependency>
         <groupId>com.google.errorprone</groupId>
@@ -449,32 +462,32 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -484,12 +497,12 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.3</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.9.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -499,7 +512,8 @@
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Werror</arg>
-              <arg>-Xlint:all,-processing,-serial${lint.newer}</arg>
+              <!-- this-escape is off because generated types call their own setters. -->
+              <arg>-Xlint:all,-processing,-serial,-this-escape</arg>
               <!-- Otherwise each string concatenation generates classes when it first runs, which slows a cold node. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
@@ -508,7 +522,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <forkCount>${test.forks}</forkCount>
             <argLine>${test.jvmArgs}</argLine>
@@ -520,7 +534,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- These tests spend much of their time waiting for other processes. -->
             <forkCount>2</forkCount>
@@ -556,13 +570,13 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <!-- Compares a module with the signatures of the last release. Modules with a public API declare it, and the profile "analysis" runs it. -->
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
-          <version>0.27.0</version>
+          <version>1.1.0</version>
           <configuration>
             <oldVersion>
               <file>
@@ -575,6 +589,15 @@
               <breakBuildOnSourceIncompatibleModifications>${api.sourceCompatible}</breakBuildOnSourceIncompatibleModifications>
               <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
               <ignoreNonResolvableArtifacts>false</ignoreNonResolvableArtifacts>
+              <!-- japicmp reports this for every list, because it overlooks that List implements the methods of SequencedCollection. -->
+              <overrideCompatibilityChangeParameters>
+                <overrideCompatibilityChangeParameter>
+                  <compatibilityChange>METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE</compatibilityChange>
+                  <binaryCompatible>true</binaryCompatible>
+                  <sourceCompatible>true</sourceCompatible>
+                  <semanticVersionLevel>PATCH</semanticVersionLevel>
+                </overrideCompatibilityChangeParameter>
+              </overrideCompatibilityChangeParameters>
               <skipHtmlReport>true</skipHtmlReport>
               <skipMarkdownReport>true</skipMarkdownReport>
               <skipXmlReport>true</skipXmlReport>
@@ -584,7 +607,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -620,10 +643,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requirePluginVersions>
                   <unCheckedPluginList>org.apache.maven.plugins:maven-site-plugin</unCheckedPluginList>
@@ -643,7 +666,7 @@
     <profile>
       <id>integrations</id>
       <modules>
-        <module>integrations</module>
+        <module>tests/integrations</module>
       </modules>
     </profile>
     <!-- So are the fuzzers and the developers' measurements, which are not shipped. -->
@@ -789,7 +812,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <id>attach-sources</id>
@@ -828,16 +851,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <id>newer-compiler</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <!-- Generated types call their own setters. -->
-        <lint.newer>,-this-escape</lint.newer>
-      </properties>
     </profile>
     <!-- The Thrift compiler comes as a binary for each platform. -->
     <profile>

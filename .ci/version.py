@@ -20,7 +20,7 @@ PLACES = (
     ("tests/frameworks/*/pom.xml", "<tagbahn.version>"),
     ("clients/python/pyproject.toml", '^version = "'),
     ("clients/node/package.json", '^  "version": "'),
-    ("integrations/node/package*.json", r'"name": "[^"]*tagbahn[^"]*",\s*"version": "'),
+    ("registry-server/*/gossip/Release.java", 'String VERSION = "'),
     ("deploy/helm/tagbahn/Chart.yaml", "^version: "),
     ("deploy/helm/tagbahn/Chart.yaml", "^appVersion: "),
     ("deploy/kubernetes/tagbahn.yaml", 'image: "tagbahn:'),

@@ -18,6 +18,11 @@
     <dependencies>
       <dependency>
         <groupId>io.tagbahn</groupId>
+        <artifactId>tagbahn-model</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tagbahn</groupId>
         <artifactId>tagbahn-ontology</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -64,7 +69,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
+        <version>1.10.2</version>
         <configuration>
           <flattenMode>bom</flattenMode>
           <updatePomFile>true</updatePomFile>

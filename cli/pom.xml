@@ -186,31 +186,6 @@
             </configuration>
           </execution>
           <execution>
-            <!-- The manual for the archive, whose links follow the archive's paths. -->
-            <id>manual</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <property name="manual" value="${project.build.directory}/manual"/>
-                <delete dir="${manual}" quiet="true"/>
-                <copy todir="${manual}">
-                  <fileset dir="${project.basedir}/.."
-                           includes="README.md,CONTRIBUTING.md,SECURITY.md,docs/**/*.md,integrations/*/README.md"/>
-                </copy>
-                <copy todir="${manual}/integrations/packages">
-                  <fileset dir="${project.basedir}/../clients" includes="python/README.md,node/README.md"/>
-                </copy>
-                <replace dir="${manual}" encoding="UTF-8">
-                  <replacefilter token="](../../clients/" value="](../../integrations/packages/"/>
-                  <replacefilter token="](../../tests/frameworks" value="](../../integrations/applications"/>
-                </replace>
-              </target>
-            </configuration>
-          </execution>
-          <execution>
             <!-- Records when the build started. The launcher rebuilds if a source is newer. -->
             <id>stamp</id>
             <phase>package</phase>
@@ -242,7 +217,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>license-maven-plugin</artifactId>
-            <version>2.7.1</version>
+            <version>2.11.0</version>
             <executions>
               <execution>
                 <phase>prepare-package</phase>

@@ -33,6 +33,10 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+    </dependency>
     <!-- The exclusions leave out the Vert.x transport and the models of most API groups. -->
     <dependency>
       <groupId>io.fabric8</groupId>
@@ -61,7 +65,6 @@
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-httpclient-jdk</artifactId>
       <version>${fabric8.version}</version>
-      <scope>runtime</scope>
       <exclusions>
         <exclusion>
           <groupId>io.fabric8</groupId>

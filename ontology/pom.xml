@@ -12,7 +12,7 @@
 
   <artifactId>tagbahn-ontology</artifactId>
   <name>Tagbahn ontology</name>
-  <description>The value types, RDF parser, closure and tag index of Tagbahn.</description>
+  <description>The RDF parser, closure, tag index, reasoning and selectors of Tagbahn.</description>
 
   <properties>
     <module.name>io.tagbahn.ontology</module.name>
@@ -21,6 +21,10 @@
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>io.tagbahn</groupId>
+      <artifactId>tagbahn-model</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.apache.jena</groupId>
       <artifactId>jena-core</artifactId>

@@ -90,7 +90,7 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
               <!-- Descriptions, selectors and the value types are part of the client's API, so its Javadoc includes them. -->
-              <sourcepath>${project.build.sourceDirectory};${project.basedir}/../ontology/src/main/java</sourcepath>
+              <sourcepath>${project.build.sourceDirectory};${project.basedir}/../model/src/main/java;${project.basedir}/../ontology/src/main/java</sourcepath>
               <additionalDependencies>
                 <additionalDependency>
                   <groupId>org.yaml</groupId>

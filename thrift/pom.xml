@@ -119,7 +119,7 @@
                   <replaceregexp match="\A/\*\*" replace="/*">
                     <fileset dir="${generated}" includes="**/*.java"/>
                   </replaceregexp>
-                  <!-- For the Node.js and Python clients in integrations. -->
+                  <!-- For the Node.js and Python packages; clients/Generate.java copies this code into them. -->
                   <mkdir dir="${clients}/node"/>
                   <exec executable="${compiler}" failonerror="true">
                     <arg line="-r --gen js:node,es6 -out"/>

@@ -42,7 +42,7 @@ jobs:
     # The stages install Debian's packages as root, and some tests create network namespaces.
     # The stages that start container engines also create control groups, and need a /tmp that is not an overlay.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: >-
         --init --privileged
         ${{ contains(fromJSON('["docker", "swarm", "kubernetes"]'), matrix.stage) && '--cgroupns host --volume /tmp' || '' }}
@@ -64,14 +64,11 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          # The last one is the default.
-          java-version: |
-            25
-            17
+          java-version: 25
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: NEW_JDK=$JAVA_HOME_25_X64 .ci/run "$STAGE"
+      - run: .ci/run "$STAGE"
 
   # The stage docker uses stand-ins for the base images. This job pulls the real ones, on the runner's engine.
   base-images:

@@ -25,7 +25,10 @@ export interface ClientOptions {
   token?: string;
   /** A file with the token, which is reloaded when it changes. Default: TAGBAHN_TOKEN_FILE. */
   tokenFile?: string;
-  /** Whether to use TLS. Default: TAGBAHN_TLS, or true if a TLS file is given. */
+  /**
+   * Whether to use TLS. Default: TAGBAHN_TLS, or true if a TLS file is given. Without TLS, a token is sent beyond loopback
+   * only if this or TAGBAHN_TLS is explicitly false.
+   */
   tls?: boolean;
   /** A PEM file of the CAs to trust. Default: TAGBAHN_TLS_CA, or the CAs that Node.js trusts. */
   tlsCa?: string;
@@ -145,7 +148,7 @@ export interface Registration {
 
 /** A lookup whose result stays current until the watch or its client is closed. */
 export interface Watch {
-  /** The current result. Until the registry has given one, it is empty and stale, and its diagnostics say why. */
+  /** The current result. While the watch fails, it is the last one or empty, and stale. Its diagnostics say why. */
   readonly result: Result;
   /** Chooses an instance of the current result, without a call to the registry. */
   pick(): Instance;

@@ -8,7 +8,7 @@
     <groupId>io.tagbahn</groupId>
     <artifactId>tagbahn-integrations</artifactId>
     <version>0.9.0</version>
-    <relativePath>../../integrations/pom.xml</relativePath>
+    <relativePath>../../tests/integrations/pom.xml</relativePath>
   </parent>
 
   <artifactId>tagbahn-plain-java-example</artifactId>
@@ -46,7 +46,7 @@
   </dependencies>
 
   <profiles>
-    <!-- Used by integrations/example. -->
+    <!-- Used by examples/run. -->
     <profile>
       <id>example</id>
       <build>

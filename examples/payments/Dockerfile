@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # The image for kubernetes.yaml, which has the commands. README.md shows how to build it.
-ARG BASE_IMAGE=eclipse-temurin:17-jre
+ARG BASE_IMAGE=eclipse-temurin:25-jre
 FROM ${BASE_IMAGE}
 # The pods' user owns the files, so it can read them whatever umask the build had.
 COPY --chown=10001 target/dependency /opt/payments/lib/

@@ -8,6 +8,7 @@ import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from urllib.parse import parse_qsl, urlsplit
 
 import tagbahn
 
@@ -22,10 +23,11 @@ class Charge(BaseHTTPRequestHandler):
 
     def do_POST(self) -> None:
         self.rfile.read(int(self.headers.get("Content-Length", "0")))
-        if not self.path.startswith("/charge/"):
+        url = urlsplit(self.path)
+        if url.path != "/charge":
             self.send_error(404)
             return
-        receipt = f"paid {name} in {self.path.removeprefix('/charge/')}".encode()
+        receipt = f"paid {name} in {dict(parse_qsl(url.query)).get('currency', '')}".encode()
         self.send_response(200)
         self.send_header("Content-Length", str(len(receipt)))
         self.end_headers()

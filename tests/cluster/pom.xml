@@ -8,7 +8,7 @@
     <groupId>io.tagbahn</groupId>
     <artifactId>tagbahn-integrations</artifactId>
     <version>0.9.0</version>
-    <relativePath>../../integrations/pom.xml</relativePath>
+    <relativePath>../integrations/pom.xml</relativePath>
   </parent>
 
   <artifactId>tagbahn-integrations-testing</artifactId>

@@ -109,6 +109,15 @@ class ExampleTest(unittest.TestCase):
     def test_the_paintings_have_a_description(self):
         eventually(lambda: self.assertEqual({":Pintura"}, self.printed(r":galeria a (\S+)", "describe")))
 
+    def test_the_health_checks_are_not_programs_that_would_block_a_drain(self):
+        service, program = documented("members")[3:5]
+
+        def check():
+            rows = json.loads(self.example.execute(service, program, "callers", "--json"))["callers"]
+            self.assertEqual({True}, {row["interactive"] for row in rows if row["query"] == "paintings"})
+
+        eventually(check)
+
     def test_the_host_calls_the_books_through_the_router(self):
         self.assertEqual("Hello from books\n", eventually(lambda: self.example.get_from_host(documented("curl")[1])))
 

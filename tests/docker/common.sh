@@ -20,7 +20,7 @@ digest() {
 
 jdk_home() {
   local javac=${JAVA_HOME:+$JAVA_HOME/bin/}javac
-  javac=$(command -v "$javac") || fail "javac was not found. Install a JDK 17 or newer, or set JAVA_HOME to one."
+  javac=$(command -v "$javac") || fail "javac was not found. Install a JDK 25 or newer, or set JAVA_HOME to one."
   dirname "$(dirname "$(realpath "$javac")")"
 }
 

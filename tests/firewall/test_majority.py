@@ -74,6 +74,7 @@ class MajorityTest(unittest.TestCase):
             "TAGBAHN_REGISTRY": f"{host.ip}:21300",
             "TAGBAHN_NAMESPACE": "default",
             "TAGBAHN_TOKEN_FILE": "token",
+            "TAGBAHN_TLS": "false",
             "ZONE": host.name,
         }
         self.services = [

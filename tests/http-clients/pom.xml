@@ -8,7 +8,7 @@
     <groupId>io.tagbahn</groupId>
     <artifactId>tagbahn-integrations</artifactId>
     <version>0.9.0</version>
-    <relativePath>../../integrations/pom.xml</relativePath>
+    <relativePath>../integrations/pom.xml</relativePath>
   </parent>
 
   <artifactId>tagbahn-http-clients-test</artifactId>
@@ -17,7 +17,7 @@
 
   <properties>
     <module.name>io.tagbahn.httpclients</module.name>
-    <micronaut.version>4.10.15</micronaut.version>
+    <micronaut.version>5.3.4</micronaut.version>
     <!-- Not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>

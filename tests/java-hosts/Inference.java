@@ -61,8 +61,8 @@ public final class Inference {
             runReasoners(registry, shop);
             runSelectors(registry, shop);
 
-            registry.ontologies().remove(METHODS);
-            registry.ontologies().remove(SHOP);
+            registry.ontologies().withForce().remove(METHODS);
+            registry.ontologies().withForce().remove(SHOP);
         }
         System.out.println("The examples run on Jena " + Jena.VERSION + ".");
     }

@@ -35,7 +35,7 @@ import org.objectweb.asm.tree.TypeInsnNode;
  * Resolves every reference of the client's classes against several versions of its libraries. The JVM resolves a reference only
  * when it first executes it, so a test finds only the broken references on its own path.
  *
- * <p>Arguments: the class path to check, and then the name and the class path of each version, oldest first. Needs JDK 21.
+ * <p>Arguments: the class path to check, and then the name and the class path of each version, oldest first.
  */
 public final class Links {
 

@@ -63,7 +63,7 @@ public final class SmallHeap {
             // The size of the first document gives it away. The second is small, but grows in the parser.
             client.outlive(DOCUMENT_BYTES_MAX, i -> "<urn:c" + i + "> <urn:note> \"" + "x".repeat(4_000) + "\" .\n");
             client.outlive(1 << 20, i -> ":a" + i + " s: :b" + i + " .\n");
-            registry.ontologies().remove(new Iri("urn:shop"));
+            registry.ontologies().withForce().remove(new Iri("urn:shop"));
         }
         System.out.println("A client with " + (Runtime.getRuntime().maxMemory() >> 20) + " MiB outlives the uploads.");
     }
@@ -85,7 +85,7 @@ public final class SmallHeap {
             throw new AssertionError("expected one warning from each of the three, but got " + warnings);
         }
 
-        registry.ontologies().remove(LARGE);
+        registry.ontologies().withForce().remove(LARGE);
         awaitOnlyCards();
     }
 

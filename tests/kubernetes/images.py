@@ -59,7 +59,7 @@ class Images:
         context, layer = self.directory / "context", self.directory / "payments"
         shutil.copytree(EXAMPLE, context, ignore=shutil.ignore_patterns("target"))
         shutil.copytree(self.root / "opt/tagbahn/lib", context / "target/dependency")
-        options = ("--release", "17", "-proc:none", "-cp", f"{context}/target/dependency/*")
+        options = ("--release", "25", "-proc:none", "-cp", f"{context}/target/dependency/*")
         run("javac", *options, "-d", context / "target/classes", *context.glob("src/main/java/**/*.java"))
         for line in (context / "Dockerfile").read_text().splitlines():
             if line.startswith("COPY "):

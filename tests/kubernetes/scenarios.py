@@ -103,7 +103,7 @@ def roll_nodes(shop: Shop) -> None:
         for pod in pods(f"--selector=app.kubernetes.io/name=tagbahn-{part}"):
             log = kubectl("logs", pod["metadata"]["name"])
             check(f"the {part} said once that it waits", log.count("waiting for the registry to accept the token") == 1)
-    check("the router finds a concept", post(address_of("tagbahn-router"), "/charge/EUR").is_paid())
+    check("the router finds a concept", post(address_of("tagbahn-router"), "/charge?currency=EUR").is_paid())
     instance = {"service": "cards", "host": "198.18.2.250", "port": 80}
     refusal = shop.api("POST", "/v1/instances", instance, shop.token_of("router"))
     check("the router's token cannot register", "may not register" in refusal[1])

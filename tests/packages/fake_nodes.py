@@ -10,8 +10,8 @@ import struct
 SEED = int(os.environ.get("SEED", "1"))
 
 
-class OldNode(socketserver.StreamRequestHandler):
-    """Knows only `status`, like a release without namespaces as far as a client may find out."""
+class StatusOnlyNode(socketserver.StreamRequestHandler):
+    """Knows only `status`."""
 
     STATUS = b"\x0c\0\0" + b"\x0b\0\x01\0\0\0\x03old" + b"\x0a\0\x08" + bytes(8) + b"\0\0"
     UNKNOWN_METHOD = b"\x0b\0\x01\0\0\0\x0eunknown method" + b"\x08\0\x02\0\0\0\x01" + b"\0"
@@ -21,7 +21,7 @@ class OldNode(socketserver.StreamRequestHandler):
             while size := self.rfile.read(4):
                 request = self.rfile.read(*struct.unpack("!I", size))
                 (name_bytes,) = struct.unpack_from("!I", request, 4)
-                self.server.methods.add(method := request[8 : 8 + name_bytes].decode())
+                method = request[8 : 8 + name_bytes].decode()
                 reply = self.reply(method, request[4 : 12 + name_bytes])
                 self.wfile.write(struct.pack("!I", len(reply)) + reply)
 
@@ -31,7 +31,7 @@ class OldNode(socketserver.StreamRequestHandler):
         return b"\x80\x01\0\x03" + name_and_sequence + self.UNKNOWN_METHOD
 
 
-class GarblingNode(OldNode):
+class GarblingNode(StatusOnlyNode):
     """Cuts its responses short, and sometimes appends random bytes."""
 
     randomness = random.Random(SEED)
@@ -42,7 +42,7 @@ class GarblingNode(OldNode):
         return kept + self.randomness.randbytes(self.randomness.randrange(9))
 
 
-class RestartingNode(OldNode):
+class RestartingNode(StatusOnlyNode):
     """Lists an instance, restarts empty, lists the instance again, refuses a lookup, and then lists nothing."""
 
     INSTANCE = b"\x0b\0\x01\0\0\0\x04lost\x0b\0\x02\0\0\0\x05cards\x0b\0\x03\0\0\0\x01h\x08\0\x04\0\0\0\x01\0"
@@ -61,7 +61,7 @@ class RestartingNode(OldNode):
         return b"\x80\x01\0\x02" + name_and_sequence + result
 
 
-class SlowNode(OldNode):
+class SlowNode(StatusOnlyNode):
     """Answers lookups only once the server's barrier is full, and records the connections that sent them."""
 
     NO_MEMBERS = b"\x0f\0\0" + b"\x0c\0\0\0\0" + b"\0"

@@ -110,6 +110,21 @@ test('pick gives a canary its share', async () => {
   assert.ok(Math.abs(picks - 5000) < 1000, `the canary was picked ${picks} times`);
 });
 
+test('pick gives each instance exactly its share of the random numbers', async (context) => {
+  const client = open();
+  const weights = { a: 3, b: 0, c: 1, d: 7, e: 1, f: 0, g: 4 };
+  await Promise.all(Object.entries(weights).map(([id, weight]) => client.register('shares', ADDRESS, { id, weight })));
+  const result = await client.discover('shares');
+  const counts = Object.fromEntries(Object.keys(weights).map((id) => [id, 0]));
+  let drawn = 0;
+  const random = context.mock.method(Math, 'random', () => drawn++ / 16);
+  while (drawn < 16) {
+    counts[result.pick().id]++;
+  }
+  random.mock.restore();
+  assert.deepEqual(counts, weights);
+});
+
 test('pick takes preferred, then near instances by weight', async () => {
   const [east, west] = ['east', 'west'].map((zone) => open({ locality: { zone } }));
   await east.register('cards', ADDRESS, { id: 'near' });
@@ -281,6 +296,7 @@ test('a watch notices a node that freezes before its first long poll', async () 
   await whileFrozen(async () => {
     const began = performance.now();
     await until(() => watch.result.stale);
+    assert.equal(watch.result.diagnostics.at(-1), 'the registry is unavailable');
     assert.ok(performance.now() - began < 30_000, 'it waited for the whole poll');
   });
 });
@@ -339,16 +355,12 @@ test('refusals have their types', async () => {
   await assert.rejects(open({ tls: false }).discover('cards'), { name: 'Unavailable', message: /TLS/ });
 });
 
-test('a node without namespaces gets no request', async () => {
-  await assert.rejects(open({ registry: process.env.OLD_NODE, tls: false }).discover('cards'), Unavailable);
-});
-
 test('an error gives the reason of each node', async (t) => {
   const closing = net.createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
   t.after(() => closing.close());
   await once(closing, 'listening');
   const { port } = closing.address();
-  const client = open({ registry: `${process.env.OLD_NODE},127.0.0.1:${port}`, tls: false });
+  const client = open({ registry: `${process.env.STATUS_ONLY_NODE},127.0.0.1:${port}`, tls: false });
   await assert.rejects(client.discover('cards'), { name: 'Unavailable', message: new RegExp(`(?=.*cannot run)(?=.*:${port}: )`) });
 });
 

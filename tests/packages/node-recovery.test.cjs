@@ -5,9 +5,10 @@
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const net = require('node:net');
+const { networkInterfaces } = require('node:os');
 const { afterEach, test } = require('node:test');
 const { setTimeout: delay } = require('node:timers/promises');
-const { isDeepStrictEqual } = require('node:util');
+const { inspect, isDeepStrictEqual } = require('node:util');
 const { Client } = require('tagbahn');
 const Discovery = require('./node_modules/tagbahn/generated/Discovery.js');
 const { MemberState } = require('./node_modules/tagbahn/generated/tagbahn_types.js');
@@ -35,7 +36,7 @@ class ScriptedNode {
   #calls = [];
   #startedAt = performance.now();
 
-  static async start(zone) {
+  static async start(zone, host = '127.0.0.1') {
     const node = new ScriptedNode();
     const handlers = Object.entries(node.#results).map(([method, result]) => [method, async (argument) => {
       node.#calls.push(method);
@@ -56,8 +57,8 @@ class ScriptedNode {
         node.#reading = connection;
       });
     }).on('error', () => {});
-    await once(node.server.listen(0, '127.0.0.1'), 'listening');
-    node.address = `127.0.0.1:${node.server.address().port}`;
+    await once(node.server.listen(0, host), 'listening');
+    node.address = `${host}:${node.server.address().port}`;
     node.member = { id: node.address, address: node.address, state: MemberState.ALIVE, incarnation: 1, locality: { zone } };
     cluster.push(node);
     return node;
@@ -147,6 +148,20 @@ test('weight 0 does not push a retained instance beyond the limit', async () => 
     const peer = { ip: { ipv4: 0 }, port: 9001, instance: { id, serviceName: 'cards', host: '127.0.0.1', port: 9001, weight } };
     node.queryResult = { instances: [{ peer, matches: [], preferred: 0, substitute: false }], total: 1, ontologyVersion: '', degraded: true };
     assert.equal((await client.discover({ service: 'cards', limit: 1 })).pick().id, 'stable');
+  }
+});
+
+test('a mark that has lasted retains no further instance', async (context) => {
+  const node = await ScriptedNode.start();
+  const client = open(node);
+  const now = performance.now.bind(performance);
+  let aheadMillis = 3_600_000; // A node that has just started is another reason to retain.
+  context.mock.method(performance, 'now', () => now() + aheadMillis);
+  for (const id of ['crashed', 'live']) {
+    const peer = { ip: { ipv4: 0 }, port: 9001, instance: { id, serviceName: 'cards', host: '127.0.0.1', port: 9001 } };
+    node.queryResult = { instances: [{ peer, matches: [], preferred: 0, substitute: false }], total: 1, ontologyVersion: '', degraded: true };
+    assert.deepEqual((await client.discover({ service: 'cards', limit: 2 })).instances.map((each) => each.id), [id]);
+    aheadMillis += 31_000;
   }
 });
 
@@ -307,4 +322,39 @@ test('a registration with too few copies is renewed early', async () => {
   node.copiesWanted = 2;
   await open(node).register('cards', '127.0.0.1:9001');
   await until(() => node.count('heartbeat') > 0);
+});
+
+const SECRET = `${'marked'.repeat(5)}22`;
+const TOKEN = `tgb_abcde23456_${SECRET}`;
+const ownAddress = () => Object.values(networkInterfaces()).flat().find(({ family, internal }) => family === 'IPv4' && !internal).address;
+
+test('a token is sent unencrypted beyond loopback only if TLS is turned off', async () => {
+  const remote = await ScriptedNode.start(undefined, ownAddress());
+  const unset = { token: TOKEN, tls: undefined };
+  const client = open(remote, unset);
+  const refusal = { name: 'InvalidArgument', message: /could read the token.*TAGBAHN_TLS=false/ };
+  await assert.rejects(client.discover('cards'), refusal);
+  await assert.rejects(client.register('cards', '127.0.0.1:9001'), refusal);
+  await assert.rejects(client.watch('cards'), refusal);
+
+  const local = await ScriptedNode.start();
+  for (let i = 0; i < 10; i++) {
+    await open(local, { ...unset, registry: [remote.address, local.address] }).discover('cards');
+  }
+  assert.deepEqual(['tagDiscover', 'query', 'advertise', 'watch', 'members'].filter((method) => remote.count(method) > 0), []);
+
+  await open(remote, { tls: undefined }).discover('cards');
+  await open(remote, { token: TOKEN, tls: false }).discover('cards');
+  process.env.TAGBAHN_TLS = 'false';
+  const permitted = open(remote, unset);
+  delete process.env.TAGBAHN_TLS;
+  await permitted.discover('cards');
+});
+
+test('a misplaced token is not printed', () => {
+  const shown = (value) => inspect(value, { depth: null, showHidden: true });
+  for (const options of [{ tokenFile: TOKEN }, { tlsCa: TOKEN }, { tlsCert: TOKEN, tlsKey: TOKEN }, { registry: TOKEN }, TOKEN]) {
+    assert.throws(() => new Client(options), (error) => error.name === 'InvalidArgument' && !shown(error).includes(SECRET));
+  }
+  assert.ok(!shown(open({ address: '127.0.0.1:9001' }, { token: TOKEN })).includes(SECRET));
 });

@@ -305,13 +305,10 @@ class ClientTest(unittest.TestCase):
         self.assertRaisesRegex(Unavailable, "certificate", self.client(tls_ca="another.pem").discover, "cards")
         self.assertRaisesRegex(Unavailable, "TAGBAHN_TLS_CA", self.client(tls=False).discover, "cards")
 
-    def test_a_node_without_namespaces_gets_no_request(self):
-        self.assertRaises(Unavailable, self.client(os.environ["OLD_NODE"], tls=False).discover, "cards")
-
     def test_an_error_gives_the_reason_of_each_node(self):
         dead = self.enterContext(socket.socket())
         dead.bind(("127.0.0.1", 0))
-        client = self.client(f"{os.environ['OLD_NODE']},127.0.0.1:{dead.getsockname()[1]}", tls=False)
+        client = self.client(f"{os.environ['STATUS_ONLY_NODE']},127.0.0.1:{dead.getsockname()[1]}", tls=False)
         self.assertRaisesRegex(Unavailable, "(?=.*cannot run)(?=.*refused)", client.discover, "cards")
 
     def test_garbled_responses_are_an_outage(self):

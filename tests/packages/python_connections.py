@@ -19,7 +19,7 @@ class ConnectionsTest(unittest.TestCase):
     def setUp(self):
         self.node = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), SlowNode))
         self.node.socket.listen(2 * THREADS)
-        self.node.methods, self.node.connections, self.node.closed = set(), set(), set()
+        self.node.connections, self.node.closed = set(), set()
         threading.Thread(target=self.node.serve_forever, daemon=True).start()
         self.addCleanup(self.node.shutdown)
         address = f"127.0.0.1:{self.node.server_address[1]}"

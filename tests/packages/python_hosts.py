@@ -133,6 +133,16 @@ atexit.register(lambda: asyncio.run(leave()))
         self.assertEqual([([registration.id], True)] * 10, [(ids(each), each.stale) for each in results])
         until(lambda: self.is_fresh(client))
 
+    def test_a_stale_watch_keeps_its_instances_and_says_why(self):
+        registration = self.client().register("watched", ADDRESS)
+        watch = self.client(timeout_seconds=SHORT_SECONDS).watch("watched")
+        until(lambda: not watch.result.stale)
+        with frozen_node():
+            until(lambda: watch.result.stale)
+            self.assertEqual([registration.id], ids(watch.result))
+            self.assertIn("the registry is unavailable", watch.result.diagnostics)
+        until(lambda: not watch.result.stale and not watch.result.diagnostics)
+
     def is_fresh(self, client):
         with contextlib.suppress(Unavailable):
             return not client.discover("steady").stale

@@ -9,6 +9,7 @@ import struct
 import threading
 import time
 import unittest
+import unittest.mock
 
 from python_client import ADDRESS, until
 from tagbahn import Client, Discovery, Locality, Unavailable, ttypes
@@ -51,9 +52,9 @@ class ScriptedNode(socketserver.ThreadingTCPServer):
     daemon_threads = True
     request_queue_size = 128
 
-    def __init__(self, cluster, zone):
-        super().__init__(("127.0.0.1", 0), Calls)
-        self.address = f"127.0.0.1:{self.server_address[1]}"
+    def __init__(self, cluster, zone, host="127.0.0.1"):
+        super().__init__((host, 0), Calls)
+        self.address = f"{host}:{self.server_address[1]}"
         locality = ttypes.Locality(zone=zone)
         self.member = ttypes.MemberInfo(self.address, self.address, ttypes.MemberState.ALIVE, 1, locality)
         self.cluster = cluster
@@ -168,6 +169,16 @@ class RecoveryTest(unittest.TestCase):
         for instance_id, weight in (("stable", 100), ("canary", 0)):
             node.query_result = incomplete_result(instance_id, weight)
             self.assertEqual("stable", client.discover("cards", limit=1).pick().id)
+
+    def test_a_mark_that_has_lasted_retains_no_further_instance(self):
+        node = self.node()
+        node.started_at -= 3600  # A node that has just started is another reason to retain.
+        client = self.client(node)
+        node.query_result = incomplete_result("crashed", 100)
+        client.discover("cards", limit=2)
+        with unittest.mock.patch("time.monotonic", lambda now=time.monotonic: now() + 31):
+            node.query_result = incomplete_result("live", 100)
+            self.assertEqual(["live"], [each.id for each in client.discover("cards", limit=2).instances])
 
     def test_a_watch_waits_longer_for_a_busy_node(self):
         node = self.node()

@@ -12,7 +12,7 @@ import unittest
 import zipfile
 from email import message_from_bytes
 
-from fake_nodes import SEED, GarblingNode, OldNode, RestartingNode
+from fake_nodes import SEED, GarblingNode, RestartingNode, StatusOnlyNode
 from programs import LAUNCHER, ROOT, Node, Workspace, code_block, eventually, package
 from runtimes import RUNTIMES, TESTS, node_project, python_project
 
@@ -93,21 +93,18 @@ class InstallationTest(unittest.TestCase):
     def serve(self, handler):
         server = socketserver.ThreadingTCPServer(("127.0.0.1", 0), handler)
         server.daemon_threads = True
-        server.methods = set()
         threading.Thread(target=server.serve_forever, daemon=True).start()
         self.addCleanup(server.server_close)
         self.addCleanup(server.shutdown)
         return server
 
     def run_suite(self, *command):
-        old, garbling, restarting = map(self.serve, (OldNode, GarblingNode, RestartingNode))
+        status_only, garbling, restarting = map(self.serve, (StatusOnlyNode, GarblingNode, RestartingNode))
         restarting.script = iter(RestartingNode.SCRIPT)
-        fakes = {"OLD_NODE": old, "GARBLING_NODE": garbling, "RESTARTING_NODE": restarting}
+        fakes = {"STATUS_ONLY_NODE": status_only, "GARBLING_NODE": garbling, "RESTARTING_NODE": restarting}
         variables = {name: f"127.0.0.1:{server.server_address[1]}" for name, server in fakes.items()}
         variables |= {"LONE_NODE": self.lone.address, "LONE_NODE_PID": str(self.lone.process.pid), "SEED": str(SEED)}
-        output = self.work.run(command, self.variables("prod") | variables, seconds=600)
-        self.assertEqual({"status", "listNamespaces"}, old.methods)
-        return output
+        return self.work.run(command, self.variables("prod") | variables, seconds=600)
 
     def check_python(self, name, runtime, source):
         python = python_project(self.work, name, runtime, source)

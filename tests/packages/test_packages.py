@@ -8,7 +8,6 @@ import time
 import unittest
 
 from programs import LAUNCHER, ROOT, Node, Service, Workspace, code_block, eventually
-from runtimes import TESTS
 
 CARD_PAYMENT = "https://shop.example/ns#card-payment"
 
@@ -28,7 +27,7 @@ class PackagesTest(unittest.TestCase):
         cls.node.await_ready()
         cls.operator = cls.node.bootstrap_token("operator.token")
         cls.node.load_shop(cls.operator)
-        for namespace in ("guide", "files", "described"):
+        for namespace in ("guide", "files", "described", "values"):
             cls.node.request("PUT", f"/v1/namespaces/{namespace}", cls.operator, {})
         cls.node.create_token(cls.operator, work.path / "service.token", ["*"])
 
@@ -61,6 +60,29 @@ class PackagesTest(unittest.TestCase):
             self.assertEqual([set(tags.splitlines())] * 2, [set(each["tags"]) for each in instances])
 
         eventually(check)
+
+    def test_guide_selects_by_the_values_of_a_request(self):
+        page, example = ROOT / "docs/guides/python-and-node.md", ROOT / "examples/payments"
+        variables, address = self.variables("values"), self.work.free_address()
+        self.assertIn(code_block(page, "yaml"), (example / "routes.yaml").read_text())
+        commands = {
+            name: [self.python, example / "provider.py", self.node.address, name, example / f"{name}.ttl", "0"]
+            for name in ("acme", "globex")
+        }
+        commands["values-router"] = [LAUNCHER, "route", "--listen", address, "--routes", example / "routes.yaml"]
+        for name, command in commands.items():
+            self.addCleanup(self.work.start(name, command, variables).kill)
+
+        def both_are_listed():
+            with contextlib.closing(http.client.HTTPConnection(address, timeout=30)) as connection:
+                connection.request("GET", "/offers?currency=EUR")
+                self.assertEqual(2, connection.getresponse().read().count(b'"fee"'))
+
+        eventually(both_are_listed)
+        for command, language in [([self.python, "-c"], "python"), (["node", "--input-type=module", "-e"], "js")]:
+            source = code_block(page, language, "/offers").replace("127.0.0.1:3000", address)
+            output = self.work.run([*command, source])
+            self.assertEqual(["paid acme in EUR for 0.25", "paid globex in EUR for 0.3"], output.splitlines())
 
     def test_guide_services_stop_without_a_failed_call(self):
         variables = self.variables("guide")
@@ -103,21 +125,15 @@ class PackagesTest(unittest.TestCase):
         self.assertEqual([0, 0], [process.returncode for process in stopping])
         self.assertEqual(1, sum(time.monotonic() - at < 0.5 for at in last_chosen.values()), last_chosen)
 
-    def test_outage_restart_and_rotation_with_packages_and_copied_files(self):
-        """The copied files of integrations/python and integrations/node run on the packages' generated code."""
+    def test_outage_restart_and_rotation(self):
         work, node, variables = self.work, self.node, self.variables("files")
         token_file = work.path / "rotated.token"
         token_id = node.create_token(self.operator, token_file, ["default", "files"])
         variables["TAGBAHN_TOKEN_FILE"] = str(token_file)
-        for file in ("python/client.py", "python/registry.py", "node/client.js", "node/registry.js"):
-            shutil.copy(ROOT / "integrations" / file, work.path)
-        shutil.copytree(work.path / "node_modules/tagbahn/generated", work.path / "gen")
         clients = ROOT / "tests/conformance/clients"
         commands = {
             "python": [self.python, clients / "service.py"],
             "node": ["node", shutil.copy(clients / "service.mjs", work.path)],
-            "python-files": [self.python, shutil.copy(TESTS / "copied_files.py", work.path)],
-            "node-files": ["node", shutil.copy(TESTS / "copied-files.cjs", work.path)],
         }
 
         def request(method, path, body=None):
@@ -126,7 +142,7 @@ class PackagesTest(unittest.TestCase):
         def expect_watches(services, ids):
             eventually(lambda: [service.expect("watch", ids) for service in services], 60)
 
-        request("DELETE", "/v1/ontologies/-?iri=https://shop.example/ns")
+        request("DELETE", "/v1/ontologies/-?iri=https://shop.example/ns&force=true")
         services = [Service(name, work.start(name, [*each, name, "2"], variables)) for name, each in commands.items()]
         for name in commands:
             request("GET", f"/v1/instances/{name}?ns=files")
@@ -148,11 +164,12 @@ class PackagesTest(unittest.TestCase):
         node.start()
         node.await_ready()
         eventually(lambda: node.create_token(self.operator, token_file, ["default", "files"]))
-        expect_watches(services[2:], set(commands))
+        for name in commands:  # Each registers again once it has read the new token.
+            request("GET", f"/v1/instances/{name}?ns=files")
         # The restart has lost `silent`. The packages keep it until they learn that it is gone.
-        for service in services[:2]:
+        for service in services:
             service.expect_lookup({*commands, "silent"})
-        expect_watches(services[:2], {*commands, "silent"})
+        expect_watches(services, {*commands, "silent"})
         request("DELETE", f"/v1/instances/silent?ns=files&generation={generation}")
         expect_watches(services, set(commands))
         for service in services:

@@ -24,7 +24,8 @@ def programs(launcher: Path) -> None:
     write("package.json", "{}")
     run(["npm", "install", "--prefer-offline", "--no-audit", "--no-fund", _newest(packages, "*.tgz")])
 
-    client = [_library("java"), _newest(distribution / "lib", "tagbahn-ontology-*.jar")]
+    names = ("tagbahn-model", "tagbahn-ontology", "commons-io")
+    client = [_library("java"), *(_newest(distribution / "lib", f"{name}-*.jar") for name in names)]
     _write_class_path("java", [*client, _library("grpc")])
     _write_class_path("spring", [*client, _library("spring-cloud")])
     _write_class_path("spring-jena", [*client, _library("spring-cloud")])

@@ -8,17 +8,17 @@
     <groupId>io.tagbahn</groupId>
     <artifactId>tagbahn-integrations</artifactId>
     <version>0.9.0</version>
-    <relativePath>../../integrations/pom.xml</relativePath>
+    <relativePath>../integrations/pom.xml</relativePath>
   </parent>
 
   <artifactId>tagbahn-spring-cloud-boot4-test</artifactId>
   <name>Tagbahn for Spring Cloud: tests on Spring Boot 4</name>
-  <description>Runs the library's ClientFaultsTest, ConventionsTest and EcosystemTest on Spring Boot 4.</description>
+  <description>Runs the library's ClientFaultsTest, ConventionsTest, EcosystemTest and ValuesAndRowsTest on Spring Boot 4.</description>
 
   <properties>
     <module.name>io.tagbahn.spring.boot4test</module.name>
     <spring-boot.version>${spring-boot4.version}</spring-boot.version>
-    <spring-cloud.version>2026.0.0</spring-cloud.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
     <!-- Not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -82,7 +82,9 @@
             <testInclude>**/ConventionsTest.java</testInclude>
             <testInclude>**/EcosystemTest.java</testInclude>
             <testInclude>**/ClientFaultsTest.java</testInclude>
+            <testInclude>**/ValuesAndRowsTest.java</testInclude>
             <testInclude>**/Shop.java</testInclude>
+            <testInclude>**/Travel*.java</testInclude>
           </testIncludes>
         </configuration>
       </plugin>

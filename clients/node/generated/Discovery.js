@@ -2759,12 +2759,12 @@ const Discovery_findWithdrawn_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3461 = input.readListBegin();
-          const _size460 = _rtmp3461.size || 0;
-          for (let _i462 = 0; _i462 < _size460; ++_i462) {
-            let elem463 = null;
-            elem463 = input.readString();
-            this.success.push(elem463);
+          const _rtmp3468 = input.readListBegin();
+          const _size467 = _rtmp3468.size || 0;
+          for (let _i469 = 0; _i469 < _size467; ++_i469) {
+            let elem470 = null;
+            elem470 = input.readString();
+            this.success.push(elem470);
           }
           input.readListEnd();
         } else {
@@ -2817,10 +2817,10 @@ const Discovery_findWithdrawn_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter464 in this.success) {
-        if (this.success.hasOwnProperty(iter464)) {
-          iter464 = this.success[iter464];
-          output.writeString(iter464);
+      for (let iter471 in this.success) {
+        if (this.success.hasOwnProperty(iter471)) {
+          iter471 = this.success[iter471];
+          output.writeString(iter471);
         }
       }
       output.writeListEnd();
@@ -3717,12 +3717,12 @@ const Discovery_explain_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3466 = input.readListBegin();
-          const _size465 = _rtmp3466.size || 0;
-          for (let _i467 = 0; _i467 < _size465; ++_i467) {
-            let elem468 = null;
-            elem468 = input.readString();
-            this.success.push(elem468);
+          const _rtmp3473 = input.readListBegin();
+          const _size472 = _rtmp3473.size || 0;
+          for (let _i474 = 0; _i474 < _size472; ++_i474) {
+            let elem475 = null;
+            elem475 = input.readString();
+            this.success.push(elem475);
           }
           input.readListEnd();
         } else {
@@ -3775,10 +3775,10 @@ const Discovery_explain_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter469 in this.success) {
-        if (this.success.hasOwnProperty(iter469)) {
-          iter469 = this.success[iter469];
-          output.writeString(iter469);
+      for (let iter476 in this.success) {
+        if (this.success.hasOwnProperty(iter476)) {
+          iter476 = this.success[iter476];
+          output.writeString(iter476);
         }
       }
       output.writeListEnd();
@@ -4666,13 +4666,13 @@ const Discovery_listOntologies_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3471 = input.readListBegin();
-          const _size470 = _rtmp3471.size || 0;
-          for (let _i472 = 0; _i472 < _size470; ++_i472) {
-            let elem473 = null;
-            elem473 = new ttypes.OntologyInfo();
-            elem473[Symbol.for("read")](input);
-            this.success.push(elem473);
+          const _rtmp3478 = input.readListBegin();
+          const _size477 = _rtmp3478.size || 0;
+          for (let _i479 = 0; _i479 < _size477; ++_i479) {
+            let elem480 = null;
+            elem480 = new ttypes.OntologyInfo();
+            elem480[Symbol.for("read")](input);
+            this.success.push(elem480);
           }
           input.readListEnd();
         } else {
@@ -4717,10 +4717,10 @@ const Discovery_listOntologies_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter474 in this.success) {
-        if (this.success.hasOwnProperty(iter474)) {
-          iter474 = this.success[iter474];
-          iter474[Symbol.for("write")](output);
+      for (let iter481 in this.success) {
+        if (this.success.hasOwnProperty(iter481)) {
+          iter481 = this.success[iter481];
+          iter481[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -5418,13 +5418,13 @@ const Discovery_members_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3476 = input.readListBegin();
-          const _size475 = _rtmp3476.size || 0;
-          for (let _i477 = 0; _i477 < _size475; ++_i477) {
-            let elem478 = null;
-            elem478 = new ttypes.MemberInfo();
-            elem478[Symbol.for("read")](input);
-            this.success.push(elem478);
+          const _rtmp3483 = input.readListBegin();
+          const _size482 = _rtmp3483.size || 0;
+          for (let _i484 = 0; _i484 < _size482; ++_i484) {
+            let elem485 = null;
+            elem485 = new ttypes.MemberInfo();
+            elem485[Symbol.for("read")](input);
+            this.success.push(elem485);
           }
           input.readListEnd();
         } else {
@@ -5469,10 +5469,10 @@ const Discovery_members_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter479 in this.success) {
-        if (this.success.hasOwnProperty(iter479)) {
-          iter479 = this.success[iter479];
-          iter479[Symbol.for("write")](output);
+      for (let iter486 in this.success) {
+        if (this.success.hasOwnProperty(iter486)) {
+          iter486 = this.success[iter486];
+          iter486[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -5622,12 +5622,12 @@ const Discovery_owners_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3481 = input.readListBegin();
-          const _size480 = _rtmp3481.size || 0;
-          for (let _i482 = 0; _i482 < _size480; ++_i482) {
-            let elem483 = null;
-            elem483 = input.readString();
-            this.success.push(elem483);
+          const _rtmp3488 = input.readListBegin();
+          const _size487 = _rtmp3488.size || 0;
+          for (let _i489 = 0; _i489 < _size487; ++_i489) {
+            let elem490 = null;
+            elem490 = input.readString();
+            this.success.push(elem490);
           }
           input.readListEnd();
         } else {
@@ -5680,10 +5680,10 @@ const Discovery_owners_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter484 in this.success) {
-        if (this.success.hasOwnProperty(iter484)) {
-          iter484 = this.success[iter484];
-          output.writeString(iter484);
+      for (let iter491 in this.success) {
+        if (this.success.hasOwnProperty(iter491)) {
+          iter491 = this.success[iter491];
+          output.writeString(iter491);
         }
       }
       output.writeListEnd();
@@ -6673,12 +6673,12 @@ const Discovery_importConceptHistory_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3486 = input.readListBegin();
-          const _size485 = _rtmp3486.size || 0;
-          for (let _i487 = 0; _i487 < _size485; ++_i487) {
-            let elem488 = null;
-            elem488 = input.readString();
-            this.success.push(elem488);
+          const _rtmp3493 = input.readListBegin();
+          const _size492 = _rtmp3493.size || 0;
+          for (let _i494 = 0; _i494 < _size492; ++_i494) {
+            let elem495 = null;
+            elem495 = input.readString();
+            this.success.push(elem495);
           }
           input.readListEnd();
         } else {
@@ -6731,10 +6731,10 @@ const Discovery_importConceptHistory_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter489 in this.success) {
-        if (this.success.hasOwnProperty(iter489)) {
-          iter489 = this.success[iter489];
-          output.writeString(iter489);
+      for (let iter496 in this.success) {
+        if (this.success.hasOwnProperty(iter496)) {
+          iter496 = this.success[iter496];
+          output.writeString(iter496);
         }
       }
       output.writeListEnd();
@@ -6876,13 +6876,13 @@ const Discovery_listNamespaces_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3491 = input.readListBegin();
-          const _size490 = _rtmp3491.size || 0;
-          for (let _i492 = 0; _i492 < _size490; ++_i492) {
-            let elem493 = null;
-            elem493 = new ttypes.NamespaceStatus();
-            elem493[Symbol.for("read")](input);
-            this.success.push(elem493);
+          const _rtmp3498 = input.readListBegin();
+          const _size497 = _rtmp3498.size || 0;
+          for (let _i499 = 0; _i499 < _size497; ++_i499) {
+            let elem500 = null;
+            elem500 = new ttypes.NamespaceStatus();
+            elem500[Symbol.for("read")](input);
+            this.success.push(elem500);
           }
           input.readListEnd();
         } else {
@@ -6935,10 +6935,10 @@ const Discovery_listNamespaces_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter494 in this.success) {
-        if (this.success.hasOwnProperty(iter494)) {
-          iter494 = this.success[iter494];
-          iter494[Symbol.for("write")](output);
+      for (let iter501 in this.success) {
+        if (this.success.hasOwnProperty(iter501)) {
+          iter501 = this.success[iter501];
+          iter501[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7185,13 +7185,13 @@ const Discovery_putNamespaces_args = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.definitions = [];
-          const _rtmp3496 = input.readListBegin();
-          const _size495 = _rtmp3496.size || 0;
-          for (let _i497 = 0; _i497 < _size495; ++_i497) {
-            let elem498 = null;
-            elem498 = new ttypes.NamespaceDefinition();
-            elem498[Symbol.for("read")](input);
-            this.definitions.push(elem498);
+          const _rtmp3503 = input.readListBegin();
+          const _size502 = _rtmp3503.size || 0;
+          for (let _i504 = 0; _i504 < _size502; ++_i504) {
+            let elem505 = null;
+            elem505 = new ttypes.NamespaceDefinition();
+            elem505[Symbol.for("read")](input);
+            this.definitions.push(elem505);
           }
           input.readListEnd();
         } else {
@@ -7220,10 +7220,10 @@ const Discovery_putNamespaces_args = class {
     if (this.definitions !== null && this.definitions !== undefined) {
       output.writeFieldBegin('definitions', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.definitions.length);
-      for (let iter499 in this.definitions) {
-        if (this.definitions.hasOwnProperty(iter499)) {
-          iter499 = this.definitions[iter499];
-          iter499[Symbol.for("write")](output);
+      for (let iter506 in this.definitions) {
+        if (this.definitions.hasOwnProperty(iter506)) {
+          iter506 = this.definitions[iter506];
+          iter506[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7839,13 +7839,13 @@ const Discovery_listTokens_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3501 = input.readListBegin();
-          const _size500 = _rtmp3501.size || 0;
-          for (let _i502 = 0; _i502 < _size500; ++_i502) {
-            let elem503 = null;
-            elem503 = new ttypes.TokenInfo();
-            elem503[Symbol.for("read")](input);
-            this.success.push(elem503);
+          const _rtmp3508 = input.readListBegin();
+          const _size507 = _rtmp3508.size || 0;
+          for (let _i509 = 0; _i509 < _size507; ++_i509) {
+            let elem510 = null;
+            elem510 = new ttypes.TokenInfo();
+            elem510[Symbol.for("read")](input);
+            this.success.push(elem510);
           }
           input.readListEnd();
         } else {
@@ -7890,10 +7890,10 @@ const Discovery_listTokens_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter504 in this.success) {
-        if (this.success.hasOwnProperty(iter504)) {
-          iter504 = this.success[iter504];
-          iter504[Symbol.for("write")](output);
+      for (let iter511 in this.success) {
+        if (this.success.hasOwnProperty(iter511)) {
+          iter511 = this.success[iter511];
+          iter511[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -8038,12 +8038,12 @@ const Discovery_revokeToken_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3506 = input.readListBegin();
-          const _size505 = _rtmp3506.size || 0;
-          for (let _i507 = 0; _i507 < _size505; ++_i507) {
-            let elem508 = null;
-            elem508 = input.readString();
-            this.success.push(elem508);
+          const _rtmp3513 = input.readListBegin();
+          const _size512 = _rtmp3513.size || 0;
+          for (let _i514 = 0; _i514 < _size512; ++_i514) {
+            let elem515 = null;
+            elem515 = input.readString();
+            this.success.push(elem515);
           }
           input.readListEnd();
         } else {
@@ -8104,10 +8104,10 @@ const Discovery_revokeToken_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter509 in this.success) {
-        if (this.success.hasOwnProperty(iter509)) {
-          iter509 = this.success[iter509];
-          output.writeString(iter509);
+      for (let iter516 in this.success) {
+        if (this.success.hasOwnProperty(iter516)) {
+          iter516 = this.success[iter516];
+          output.writeString(iter516);
         }
       }
       output.writeListEnd();

@@ -1456,6 +1456,7 @@ const RegisterQuery = module.exports.RegisterQuery = class {
     this.persistent = null;
     this.context = null;
     this.newProcess = null;
+    this.restored = null;
     if (args) {
       if (args.instance !== undefined && args.instance !== null) {
         this.instance = new ttypes.Instance(args.instance);
@@ -1484,6 +1485,9 @@ const RegisterQuery = module.exports.RegisterQuery = class {
       }
       if (args.newProcess !== undefined && args.newProcess !== null) {
         this.newProcess = args.newProcess;
+      }
+      if (args.restored !== undefined && args.restored !== null) {
+        this.restored = args.restored;
       }
     }
   }
@@ -1564,6 +1568,13 @@ const RegisterQuery = module.exports.RegisterQuery = class {
           input.skip(ftype);
         }
         break;
+        case 12:
+        if (ftype == Thrift.Type.BOOL) {
+          this.restored = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -1620,6 +1631,11 @@ const RegisterQuery = module.exports.RegisterQuery = class {
     if (this.newProcess !== null && this.newProcess !== undefined) {
       output.writeFieldBegin('newProcess', Thrift.Type.BOOL, 11);
       output.writeBool(this.newProcess);
+      output.writeFieldEnd();
+    }
+    if (this.restored !== null && this.restored !== undefined) {
+      output.writeFieldBegin('restored', Thrift.Type.BOOL, 12);
+      output.writeBool(this.restored);
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -5212,6 +5228,7 @@ const ListServicesQuery = module.exports.ListServicesQuery = class {
     this.sort = null;
     this.limit = null;
     this.cursor = null;
+    this.ignoreIsolation = null;
     this.context = null;
     if (args) {
       if (args.search !== undefined && args.search !== null) {
@@ -5225,6 +5242,9 @@ const ListServicesQuery = module.exports.ListServicesQuery = class {
       }
       if (args.cursor !== undefined && args.cursor !== null) {
         this.cursor = args.cursor;
+      }
+      if (args.ignoreIsolation !== undefined && args.ignoreIsolation !== null) {
+        this.ignoreIsolation = args.ignoreIsolation;
       }
       if (args.context !== undefined && args.context !== null) {
         this.context = new ttypes.CallContext(args.context);
@@ -5270,6 +5290,13 @@ const ListServicesQuery = module.exports.ListServicesQuery = class {
           input.skip(ftype);
         }
         break;
+        case 5:
+        if (ftype == Thrift.Type.BOOL) {
+          this.ignoreIsolation = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         case 10:
         if (ftype == Thrift.Type.STRUCT) {
           this.context = new ttypes.CallContext();
@@ -5307,6 +5334,11 @@ const ListServicesQuery = module.exports.ListServicesQuery = class {
     if (this.cursor !== null && this.cursor !== undefined) {
       output.writeFieldBegin('cursor', Thrift.Type.STRING, 4);
       output.writeString(this.cursor);
+      output.writeFieldEnd();
+    }
+    if (this.ignoreIsolation !== null && this.ignoreIsolation !== undefined) {
+      output.writeFieldBegin('ignoreIsolation', Thrift.Type.BOOL, 5);
+      output.writeBool(this.ignoreIsolation);
       output.writeFieldEnd();
     }
     if (this.context !== null && this.context !== undefined) {
@@ -5559,6 +5591,7 @@ const ListInstancesQuery = module.exports.ListInstancesQuery = class {
     this.limit = null;
     this.cursor = null;
     this.instanceIds = null;
+    this.ignoreIsolation = null;
     this.context = null;
     if (args) {
       if (args.selection !== undefined && args.selection !== null) {
@@ -5572,6 +5605,9 @@ const ListInstancesQuery = module.exports.ListInstancesQuery = class {
       }
       if (args.instanceIds !== undefined && args.instanceIds !== null) {
         this.instanceIds = Thrift.copyList(args.instanceIds, [null]);
+      }
+      if (args.ignoreIsolation !== undefined && args.ignoreIsolation !== null) {
+        this.ignoreIsolation = args.ignoreIsolation;
       }
       if (args.context !== undefined && args.context !== null) {
         this.context = new ttypes.CallContext(args.context);
@@ -5626,6 +5662,13 @@ const ListInstancesQuery = module.exports.ListInstancesQuery = class {
           input.skip(ftype);
         }
         break;
+        case 5:
+        if (ftype == Thrift.Type.BOOL) {
+          this.ignoreIsolation = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         case 10:
         if (ftype == Thrift.Type.STRUCT) {
           this.context = new ttypes.CallContext();
@@ -5670,6 +5713,11 @@ const ListInstancesQuery = module.exports.ListInstancesQuery = class {
         }
       }
       output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.ignoreIsolation !== null && this.ignoreIsolation !== undefined) {
+      output.writeFieldBegin('ignoreIsolation', Thrift.Type.BOOL, 5);
+      output.writeBool(this.ignoreIsolation);
       output.writeFieldEnd();
     }
     if (this.context !== null && this.context !== undefined) {
@@ -7901,105 +7949,6 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
   }
 
 };
-const WithdrawnQuery = module.exports.WithdrawnQuery = class {
-  constructor(args) {
-    this.instanceIds = null;
-    this.context = null;
-    this.ignoreChecks = null;
-    if (args) {
-      if (args.instanceIds !== undefined && args.instanceIds !== null) {
-        this.instanceIds = Thrift.copyList(args.instanceIds, [null]);
-      } else {
-        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field instanceIds is unset!');
-      }
-      if (args.context !== undefined && args.context !== null) {
-        this.context = new ttypes.CallContext(args.context);
-      }
-      if (args.ignoreChecks !== undefined && args.ignoreChecks !== null) {
-        this.ignoreChecks = args.ignoreChecks;
-      }
-    }
-  }
-
-  [Symbol.for("read")] (input) {
-    input.readStructBegin();
-    while (true) {
-      const ret = input.readFieldBegin();
-      const ftype = ret.ftype;
-      const fid = ret.fid;
-      if (ftype == Thrift.Type.STOP) {
-        break;
-      }
-      switch (fid) {
-        case 1:
-        if (ftype == Thrift.Type.LIST) {
-          this.instanceIds = [];
-          const _rtmp3254 = input.readListBegin();
-          const _size253 = _rtmp3254.size || 0;
-          for (let _i255 = 0; _i255 < _size253; ++_i255) {
-            let elem256 = null;
-            elem256 = input.readString();
-            this.instanceIds.push(elem256);
-          }
-          input.readListEnd();
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 10:
-        if (ftype == Thrift.Type.STRUCT) {
-          this.context = new ttypes.CallContext();
-          this.context[Symbol.for("read")](input);
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 11:
-        if (ftype == Thrift.Type.BOOL) {
-          this.ignoreChecks = input.readBool();
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        default:
-          input.skip(ftype);
-      }
-      input.readFieldEnd();
-    }
-    input.readStructEnd();
-    return;
-  }
-
-  [Symbol.for("write")] (output) {
-    output.writeStructBegin('WithdrawnQuery');
-    if (this.instanceIds !== null && this.instanceIds !== undefined) {
-      output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 1);
-      output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
-      for (let iter257 in this.instanceIds) {
-        if (this.instanceIds.hasOwnProperty(iter257)) {
-          iter257 = this.instanceIds[iter257];
-          output.writeString(iter257);
-        }
-      }
-      output.writeListEnd();
-      output.writeFieldEnd();
-    }
-    if (this.context !== null && this.context !== undefined) {
-      output.writeFieldBegin('context', Thrift.Type.STRUCT, 10);
-      this.context[Symbol.for("write")](output);
-      output.writeFieldEnd();
-    }
-    if (this.ignoreChecks !== null && this.ignoreChecks !== undefined) {
-      output.writeFieldBegin('ignoreChecks', Thrift.Type.BOOL, 11);
-      output.writeBool(this.ignoreChecks);
-      output.writeFieldEnd();
-    }
-    output.writeFieldStop();
-    output.writeStructEnd();
-    return;
-  }
-
-};
 const CatalogQuery = module.exports.CatalogQuery = class {
   constructor(args) {
     this.token = null;
@@ -8207,12 +8156,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.added = [];
-          const _rtmp3259 = input.readListBegin();
-          const _size258 = _rtmp3259.size || 0;
-          for (let _i260 = 0; _i260 < _size258; ++_i260) {
-            let elem261 = null;
-            elem261 = input.readString();
-            this.added.push(elem261);
+          const _rtmp3254 = input.readListBegin();
+          const _size253 = _rtmp3254.size || 0;
+          for (let _i255 = 0; _i255 < _size253; ++_i255) {
+            let elem256 = null;
+            elem256 = input.readString();
+            this.added.push(elem256);
           }
           input.readListEnd();
         } else {
@@ -8222,12 +8171,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3263 = input.readListBegin();
-          const _size262 = _rtmp3263.size || 0;
-          for (let _i264 = 0; _i264 < _size262; ++_i264) {
-            let elem265 = null;
-            elem265 = input.readString();
-            this.removed.push(elem265);
+          const _rtmp3258 = input.readListBegin();
+          const _size257 = _rtmp3258.size || 0;
+          for (let _i259 = 0; _i259 < _size257; ++_i259) {
+            let elem260 = null;
+            elem260 = input.readString();
+            this.removed.push(elem260);
           }
           input.readListEnd();
         } else {
@@ -8272,12 +8221,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 8:
         if (ftype == Thrift.Type.LIST) {
           this.buckets = [];
-          const _rtmp3267 = input.readListBegin();
-          const _size266 = _rtmp3267.size || 0;
-          for (let _i268 = 0; _i268 < _size266; ++_i268) {
-            let elem269 = null;
-            elem269 = input.readI32();
-            this.buckets.push(elem269);
+          const _rtmp3262 = input.readListBegin();
+          const _size261 = _rtmp3262.size || 0;
+          for (let _i263 = 0; _i263 < _size261; ++_i263) {
+            let elem264 = null;
+            elem264 = input.readI32();
+            this.buckets.push(elem264);
           }
           input.readListEnd();
         } else {
@@ -8298,10 +8247,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.added !== null && this.added !== undefined) {
       output.writeFieldBegin('added', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.added.length);
-      for (let iter270 in this.added) {
-        if (this.added.hasOwnProperty(iter270)) {
-          iter270 = this.added[iter270];
-          output.writeString(iter270);
+      for (let iter265 in this.added) {
+        if (this.added.hasOwnProperty(iter265)) {
+          iter265 = this.added[iter265];
+          output.writeString(iter265);
         }
       }
       output.writeListEnd();
@@ -8310,10 +8259,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter271 in this.removed) {
-        if (this.removed.hasOwnProperty(iter271)) {
-          iter271 = this.removed[iter271];
-          output.writeString(iter271);
+      for (let iter266 in this.removed) {
+        if (this.removed.hasOwnProperty(iter266)) {
+          iter266 = this.removed[iter266];
+          output.writeString(iter266);
         }
       }
       output.writeListEnd();
@@ -8347,10 +8296,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.buckets !== null && this.buckets !== undefined) {
       output.writeFieldBegin('buckets', Thrift.Type.LIST, 8);
       output.writeListBegin(Thrift.Type.I32, this.buckets.length);
-      for (let iter272 in this.buckets) {
-        if (this.buckets.hasOwnProperty(iter272)) {
-          iter272 = this.buckets[iter272];
-          output.writeI32(iter272);
+      for (let iter267 in this.buckets) {
+        if (this.buckets.hasOwnProperty(iter267)) {
+          iter267 = this.buckets[iter267];
+          output.writeI32(iter267);
         }
       }
       output.writeListEnd();
@@ -8393,12 +8342,12 @@ const WatchTarget = module.exports.WatchTarget = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.serviceTags = [];
-          const _rtmp3274 = input.readListBegin();
-          const _size273 = _rtmp3274.size || 0;
-          for (let _i275 = 0; _i275 < _size273; ++_i275) {
-            let elem276 = null;
-            elem276 = input.readString();
-            this.serviceTags.push(elem276);
+          const _rtmp3269 = input.readListBegin();
+          const _size268 = _rtmp3269.size || 0;
+          for (let _i270 = 0; _i270 < _size268; ++_i270) {
+            let elem271 = null;
+            elem271 = input.readString();
+            this.serviceTags.push(elem271);
           }
           input.readListEnd();
         } else {
@@ -8435,10 +8384,10 @@ const WatchTarget = module.exports.WatchTarget = class {
     if (this.serviceTags !== null && this.serviceTags !== undefined) {
       output.writeFieldBegin('serviceTags', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.serviceTags.length);
-      for (let iter277 in this.serviceTags) {
-        if (this.serviceTags.hasOwnProperty(iter277)) {
-          iter277 = this.serviceTags[iter277];
-          output.writeString(iter277);
+      for (let iter272 in this.serviceTags) {
+        if (this.serviceTags.hasOwnProperty(iter272)) {
+          iter272 = this.serviceTags[iter272];
+          output.writeString(iter272);
         }
       }
       output.writeListEnd();
@@ -8452,6 +8401,189 @@ const WatchTarget = module.exports.WatchTarget = class {
     if (this.query !== null && this.query !== undefined) {
       output.writeFieldBegin('query', Thrift.Type.STRUCT, 3);
       this.query[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const WithdrawnQuery = module.exports.WithdrawnQuery = class {
+  constructor(args) {
+    this.instanceIds = null;
+    this.context = null;
+    this.ignoreChecks = null;
+    this.refused = null;
+    this.refusedMillisAgo = null;
+    this.target = null;
+    this.listedUnder = null;
+    if (args) {
+      if (args.instanceIds !== undefined && args.instanceIds !== null) {
+        this.instanceIds = Thrift.copyList(args.instanceIds, [null]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field instanceIds is unset!');
+      }
+      if (args.context !== undefined && args.context !== null) {
+        this.context = new ttypes.CallContext(args.context);
+      }
+      if (args.ignoreChecks !== undefined && args.ignoreChecks !== null) {
+        this.ignoreChecks = args.ignoreChecks;
+      }
+      if (args.refused !== undefined && args.refused !== null) {
+        this.refused = new ttypes.Instance(args.refused);
+      }
+      if (args.refusedMillisAgo !== undefined && args.refusedMillisAgo !== null) {
+        this.refusedMillisAgo = args.refusedMillisAgo;
+      }
+      if (args.target !== undefined && args.target !== null) {
+        this.target = new ttypes.WatchTarget(args.target);
+      }
+      if (args.listedUnder !== undefined && args.listedUnder !== null) {
+        this.listedUnder = { ...args.listedUnder };
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.LIST) {
+          this.instanceIds = [];
+          const _rtmp3274 = input.readListBegin();
+          const _size273 = _rtmp3274.size || 0;
+          for (let _i275 = 0; _i275 < _size273; ++_i275) {
+            let elem276 = null;
+            elem276 = input.readString();
+            this.instanceIds.push(elem276);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 10:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.context = new ttypes.CallContext();
+          this.context[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 11:
+        if (ftype == Thrift.Type.BOOL) {
+          this.ignoreChecks = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 12:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.refused = new ttypes.Instance();
+          this.refused[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 13:
+        if (ftype == Thrift.Type.I64) {
+          this.refusedMillisAgo = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 14:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.target = new ttypes.WatchTarget();
+          this.target[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 15:
+        if (ftype == Thrift.Type.MAP) {
+          this.listedUnder = {};
+          const _rtmp3278 = input.readMapBegin();
+          const _size277 = _rtmp3278.size || 0;
+          for (let _i279 = 0; _i279 < _size277; ++_i279) {
+            let key280 = null;
+            let val281 = null;
+            key280 = input.readString();
+            val281 = input.readString();
+            Object.defineProperty(this.listedUnder, key280, { value: val281, configurable: true, enumerable: true, writable: true });
+          }
+          input.readMapEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('WithdrawnQuery');
+    if (this.instanceIds !== null && this.instanceIds !== undefined) {
+      output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 1);
+      output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
+      for (let iter282 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter282)) {
+          iter282 = this.instanceIds[iter282];
+          output.writeString(iter282);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.context !== null && this.context !== undefined) {
+      output.writeFieldBegin('context', Thrift.Type.STRUCT, 10);
+      this.context[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.ignoreChecks !== null && this.ignoreChecks !== undefined) {
+      output.writeFieldBegin('ignoreChecks', Thrift.Type.BOOL, 11);
+      output.writeBool(this.ignoreChecks);
+      output.writeFieldEnd();
+    }
+    if (this.refused !== null && this.refused !== undefined) {
+      output.writeFieldBegin('refused', Thrift.Type.STRUCT, 12);
+      this.refused[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.refusedMillisAgo !== null && this.refusedMillisAgo !== undefined) {
+      output.writeFieldBegin('refusedMillisAgo', Thrift.Type.I64, 13);
+      output.writeI64(this.refusedMillisAgo);
+      output.writeFieldEnd();
+    }
+    if (this.target !== null && this.target !== undefined) {
+      output.writeFieldBegin('target', Thrift.Type.STRUCT, 14);
+      this.target[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.listedUnder !== null && this.listedUnder !== undefined) {
+      output.writeFieldBegin('listedUnder', Thrift.Type.MAP, 15);
+      output.writeMapBegin(Thrift.Type.STRING, Thrift.Type.STRING, Thrift.objectLength(this.listedUnder));
+      for (let kiter283 in this.listedUnder) {
+        if (Object.hasOwn(this.listedUnder, kiter283)) {
+          let viter284 = this.listedUnder[kiter283];
+          output.writeString(kiter283);
+          output.writeString(viter284);
+        }
+      }
+      output.writeMapEnd();
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -8703,13 +8835,13 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.ranges = [];
-          const _rtmp3279 = input.readListBegin();
-          const _size278 = _rtmp3279.size || 0;
-          for (let _i280 = 0; _i280 < _size278; ++_i280) {
-            let elem281 = null;
-            elem281 = new ttypes.RowRange();
-            elem281[Symbol.for("read")](input);
-            this.ranges.push(elem281);
+          const _rtmp3286 = input.readListBegin();
+          const _size285 = _rtmp3286.size || 0;
+          for (let _i287 = 0; _i287 < _size285; ++_i287) {
+            let elem288 = null;
+            elem288 = new ttypes.RowRange();
+            elem288[Symbol.for("read")](input);
+            this.ranges.push(elem288);
           }
           input.readListEnd();
         } else {
@@ -8719,12 +8851,12 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3283 = input.readListBegin();
-          const _size282 = _rtmp3283.size || 0;
-          for (let _i284 = 0; _i284 < _size282; ++_i284) {
-            let elem285 = null;
-            elem285 = input.readString();
-            this.removed.push(elem285);
+          const _rtmp3290 = input.readListBegin();
+          const _size289 = _rtmp3290.size || 0;
+          for (let _i291 = 0; _i291 < _size289; ++_i291) {
+            let elem292 = null;
+            elem292 = input.readString();
+            this.removed.push(elem292);
           }
           input.readListEnd();
         } else {
@@ -8755,10 +8887,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.ranges !== null && this.ranges !== undefined) {
       output.writeFieldBegin('ranges', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRUCT, this.ranges.length);
-      for (let iter286 in this.ranges) {
-        if (this.ranges.hasOwnProperty(iter286)) {
-          iter286 = this.ranges[iter286];
-          iter286[Symbol.for("write")](output);
+      for (let iter293 in this.ranges) {
+        if (this.ranges.hasOwnProperty(iter293)) {
+          iter293 = this.ranges[iter293];
+          iter293[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -8767,10 +8899,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter287 in this.removed) {
-        if (this.removed.hasOwnProperty(iter287)) {
-          iter287 = this.removed[iter287];
-          output.writeString(iter287);
+      for (let iter294 in this.removed) {
+        if (this.removed.hasOwnProperty(iter294)) {
+          iter294 = this.removed[iter294];
+          output.writeString(iter294);
         }
       }
       output.writeListEnd();
@@ -9099,6 +9231,7 @@ const PutOntologyQuery = module.exports.PutOntologyQuery = class {
     this.mediaType = null;
     this.dryRun = null;
     this.contentEncoding = null;
+    this.force = null;
     this.context = null;
     if (args) {
       if (args.iri !== undefined && args.iri !== null) {
@@ -9121,6 +9254,9 @@ const PutOntologyQuery = module.exports.PutOntologyQuery = class {
       }
       if (args.contentEncoding !== undefined && args.contentEncoding !== null) {
         this.contentEncoding = args.contentEncoding;
+      }
+      if (args.force !== undefined && args.force !== null) {
+        this.force = args.force;
       }
       if (args.context !== undefined && args.context !== null) {
         this.context = new ttypes.CallContext(args.context);
@@ -9173,6 +9309,13 @@ const PutOntologyQuery = module.exports.PutOntologyQuery = class {
           input.skip(ftype);
         }
         break;
+        case 6:
+        if (ftype == Thrift.Type.BOOL) {
+          this.force = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         case 10:
         if (ftype == Thrift.Type.STRUCT) {
           this.context = new ttypes.CallContext();
@@ -9215,6 +9358,11 @@ const PutOntologyQuery = module.exports.PutOntologyQuery = class {
     if (this.contentEncoding !== null && this.contentEncoding !== undefined) {
       output.writeFieldBegin('contentEncoding', Thrift.Type.STRING, 5);
       output.writeString(this.contentEncoding);
+      output.writeFieldEnd();
+    }
+    if (this.force !== null && this.force !== undefined) {
+      output.writeFieldBegin('force', Thrift.Type.BOOL, 6);
+      output.writeBool(this.force);
       output.writeFieldEnd();
     }
     if (this.context !== null && this.context !== undefined) {
@@ -9279,12 +9427,12 @@ const OntologyEffect = module.exports.OntologyEffect = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.examples = [];
-          const _rtmp3289 = input.readListBegin();
-          const _size288 = _rtmp3289.size || 0;
-          for (let _i290 = 0; _i290 < _size288; ++_i290) {
-            let elem291 = null;
-            elem291 = input.readString();
-            this.examples.push(elem291);
+          const _rtmp3296 = input.readListBegin();
+          const _size295 = _rtmp3296.size || 0;
+          for (let _i297 = 0; _i297 < _size295; ++_i297) {
+            let elem298 = null;
+            elem298 = input.readString();
+            this.examples.push(elem298);
           }
           input.readListEnd();
         } else {
@@ -9315,10 +9463,10 @@ const OntologyEffect = module.exports.OntologyEffect = class {
     if (this.examples !== null && this.examples !== undefined) {
       output.writeFieldBegin('examples', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.examples.length);
-      for (let iter292 in this.examples) {
-        if (this.examples.hasOwnProperty(iter292)) {
-          iter292 = this.examples[iter292];
-          output.writeString(iter292);
+      for (let iter299 in this.examples) {
+        if (this.examples.hasOwnProperty(iter299)) {
+          iter299 = this.examples[iter299];
+          output.writeString(iter299);
         }
       }
       output.writeListEnd();
@@ -9452,12 +9600,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 6:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3294 = input.readListBegin();
-          const _size293 = _rtmp3294.size || 0;
-          for (let _i295 = 0; _i295 < _size293; ++_i295) {
-            let elem296 = null;
-            elem296 = input.readString();
-            this.services.push(elem296);
+          const _rtmp3301 = input.readListBegin();
+          const _size300 = _rtmp3301.size || 0;
+          for (let _i302 = 0; _i302 < _size300; ++_i302) {
+            let elem303 = null;
+            elem303 = input.readString();
+            this.services.push(elem303);
           }
           input.readListEnd();
         } else {
@@ -9467,12 +9615,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 7:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3298 = input.readListBegin();
-          const _size297 = _rtmp3298.size || 0;
-          for (let _i299 = 0; _i299 < _size297; ++_i299) {
-            let elem300 = null;
-            elem300 = input.readString();
-            this.tokens.push(elem300);
+          const _rtmp3305 = input.readListBegin();
+          const _size304 = _rtmp3305.size || 0;
+          for (let _i306 = 0; _i306 < _size304; ++_i306) {
+            let elem307 = null;
+            elem307 = input.readString();
+            this.tokens.push(elem307);
           }
           input.readListEnd();
         } else {
@@ -9482,12 +9630,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 8:
         if (ftype == Thrift.Type.LIST) {
           this.watches = [];
-          const _rtmp3302 = input.readListBegin();
-          const _size301 = _rtmp3302.size || 0;
-          for (let _i303 = 0; _i303 < _size301; ++_i303) {
-            let elem304 = null;
-            elem304 = input.readString();
-            this.watches.push(elem304);
+          const _rtmp3309 = input.readListBegin();
+          const _size308 = _rtmp3309.size || 0;
+          for (let _i310 = 0; _i310 < _size308; ++_i310) {
+            let elem311 = null;
+            elem311 = input.readString();
+            this.watches.push(elem311);
           }
           input.readListEnd();
         } else {
@@ -9497,12 +9645,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.callers = [];
-          const _rtmp3306 = input.readListBegin();
-          const _size305 = _rtmp3306.size || 0;
-          for (let _i307 = 0; _i307 < _size305; ++_i307) {
-            let elem308 = null;
-            elem308 = input.readString();
-            this.callers.push(elem308);
+          const _rtmp3313 = input.readListBegin();
+          const _size312 = _rtmp3313.size || 0;
+          for (let _i314 = 0; _i314 < _size312; ++_i314) {
+            let elem315 = null;
+            elem315 = input.readString();
+            this.callers.push(elem315);
           }
           input.readListEnd();
         } else {
@@ -9576,10 +9724,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 6);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter309 in this.services) {
-        if (this.services.hasOwnProperty(iter309)) {
-          iter309 = this.services[iter309];
-          output.writeString(iter309);
+      for (let iter316 in this.services) {
+        if (this.services.hasOwnProperty(iter316)) {
+          iter316 = this.services[iter316];
+          output.writeString(iter316);
         }
       }
       output.writeListEnd();
@@ -9588,10 +9736,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 7);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter310 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter310)) {
-          iter310 = this.tokens[iter310];
-          output.writeString(iter310);
+      for (let iter317 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter317)) {
+          iter317 = this.tokens[iter317];
+          output.writeString(iter317);
         }
       }
       output.writeListEnd();
@@ -9600,10 +9748,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.watches !== null && this.watches !== undefined) {
       output.writeFieldBegin('watches', Thrift.Type.LIST, 8);
       output.writeListBegin(Thrift.Type.STRING, this.watches.length);
-      for (let iter311 in this.watches) {
-        if (this.watches.hasOwnProperty(iter311)) {
-          iter311 = this.watches[iter311];
-          output.writeString(iter311);
+      for (let iter318 in this.watches) {
+        if (this.watches.hasOwnProperty(iter318)) {
+          iter318 = this.watches[iter318];
+          output.writeString(iter318);
         }
       }
       output.writeListEnd();
@@ -9612,10 +9760,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.callers !== null && this.callers !== undefined) {
       output.writeFieldBegin('callers', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRING, this.callers.length);
-      for (let iter312 in this.callers) {
-        if (this.callers.hasOwnProperty(iter312)) {
-          iter312 = this.callers[iter312];
-          output.writeString(iter312);
+      for (let iter319 in this.callers) {
+        if (this.callers.hasOwnProperty(iter319)) {
+          iter319 = this.callers[iter319];
+          output.writeString(iter319);
         }
       }
       output.writeListEnd();
@@ -9703,13 +9851,13 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.changes = [];
-          const _rtmp3314 = input.readListBegin();
-          const _size313 = _rtmp3314.size || 0;
-          for (let _i315 = 0; _i315 < _size313; ++_i315) {
-            let elem316 = null;
-            elem316 = new ttypes.ImpactChange();
-            elem316[Symbol.for("read")](input);
-            this.changes.push(elem316);
+          const _rtmp3321 = input.readListBegin();
+          const _size320 = _rtmp3321.size || 0;
+          for (let _i322 = 0; _i322 < _size320; ++_i322) {
+            let elem323 = null;
+            elem323 = new ttypes.ImpactChange();
+            elem323[Symbol.for("read")](input);
+            this.changes.push(elem323);
           }
           input.readListEnd();
         } else {
@@ -9733,12 +9881,12 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.incomplete = [];
-          const _rtmp3318 = input.readListBegin();
-          const _size317 = _rtmp3318.size || 0;
-          for (let _i319 = 0; _i319 < _size317; ++_i319) {
-            let elem320 = null;
-            elem320 = input.readString();
-            this.incomplete.push(elem320);
+          const _rtmp3325 = input.readListBegin();
+          const _size324 = _rtmp3325.size || 0;
+          for (let _i326 = 0; _i326 < _size324; ++_i326) {
+            let elem327 = null;
+            elem327 = input.readString();
+            this.incomplete.push(elem327);
           }
           input.readListEnd();
         } else {
@@ -9764,10 +9912,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.changes !== null && this.changes !== undefined) {
       output.writeFieldBegin('changes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.changes.length);
-      for (let iter321 in this.changes) {
-        if (this.changes.hasOwnProperty(iter321)) {
-          iter321 = this.changes[iter321];
-          iter321[Symbol.for("write")](output);
+      for (let iter328 in this.changes) {
+        if (this.changes.hasOwnProperty(iter328)) {
+          iter328 = this.changes[iter328];
+          iter328[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -9786,10 +9934,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.incomplete !== null && this.incomplete !== undefined) {
       output.writeFieldBegin('incomplete', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.incomplete.length);
-      for (let iter322 in this.incomplete) {
-        if (this.incomplete.hasOwnProperty(iter322)) {
-          iter322 = this.incomplete[iter322];
-          output.writeString(iter322);
+      for (let iter329 in this.incomplete) {
+        if (this.incomplete.hasOwnProperty(iter329)) {
+          iter329 = this.incomplete[iter329];
+          output.writeString(iter329);
         }
       }
       output.writeListEnd();
@@ -9856,12 +10004,12 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3324 = input.readListBegin();
-          const _size323 = _rtmp3324.size || 0;
-          for (let _i325 = 0; _i325 < _size323; ++_i325) {
-            let elem326 = null;
-            elem326 = input.readString();
-            this.warnings.push(elem326);
+          const _rtmp3331 = input.readListBegin();
+          const _size330 = _rtmp3331.size || 0;
+          for (let _i332 = 0; _i332 < _size330; ++_i332) {
+            let elem333 = null;
+            elem333 = input.readString();
+            this.warnings.push(elem333);
           }
           input.readListEnd();
         } else {
@@ -9917,10 +10065,10 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter327 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter327)) {
-          iter327 = this.warnings[iter327];
-          output.writeString(iter327);
+      for (let iter334 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter334)) {
+          iter334 = this.warnings[iter334];
+          output.writeString(iter334);
         }
       }
       output.writeListEnd();
@@ -9965,6 +10113,7 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
     this.context = null;
     this.ignoreCallers = null;
     this.allowIncomplete = null;
+    this.force = null;
     if (args) {
       if (args.iri !== undefined && args.iri !== null) {
         this.iri = args.iri;
@@ -10000,6 +10149,9 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
       }
       if (args.allowIncomplete !== undefined && args.allowIncomplete !== null) {
         this.allowIncomplete = args.allowIncomplete;
+      }
+      if (args.force !== undefined && args.force !== null) {
+        this.force = args.force;
       }
     }
   }
@@ -10081,12 +10233,12 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
         case 11:
         if (ftype == Thrift.Type.LIST) {
           this.ignoreCallers = [];
-          const _rtmp3329 = input.readListBegin();
-          const _size328 = _rtmp3329.size || 0;
-          for (let _i330 = 0; _i330 < _size328; ++_i330) {
-            let elem331 = null;
-            elem331 = input.readString();
-            this.ignoreCallers.push(elem331);
+          const _rtmp3336 = input.readListBegin();
+          const _size335 = _rtmp3336.size || 0;
+          for (let _i337 = 0; _i337 < _size335; ++_i337) {
+            let elem338 = null;
+            elem338 = input.readString();
+            this.ignoreCallers.push(elem338);
           }
           input.readListEnd();
         } else {
@@ -10096,6 +10248,13 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
         case 12:
         if (ftype == Thrift.Type.BOOL) {
           this.allowIncomplete = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 13:
+        if (ftype == Thrift.Type.BOOL) {
+          this.force = input.readBool();
         } else {
           input.skip(ftype);
         }
@@ -10159,10 +10318,10 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
     if (this.ignoreCallers !== null && this.ignoreCallers !== undefined) {
       output.writeFieldBegin('ignoreCallers', Thrift.Type.LIST, 11);
       output.writeListBegin(Thrift.Type.STRING, this.ignoreCallers.length);
-      for (let iter332 in this.ignoreCallers) {
-        if (this.ignoreCallers.hasOwnProperty(iter332)) {
-          iter332 = this.ignoreCallers[iter332];
-          output.writeString(iter332);
+      for (let iter339 in this.ignoreCallers) {
+        if (this.ignoreCallers.hasOwnProperty(iter339)) {
+          iter339 = this.ignoreCallers[iter339];
+          output.writeString(iter339);
         }
       }
       output.writeListEnd();
@@ -10171,6 +10330,11 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
     if (this.allowIncomplete !== null && this.allowIncomplete !== undefined) {
       output.writeFieldBegin('allowIncomplete', Thrift.Type.BOOL, 12);
       output.writeBool(this.allowIncomplete);
+      output.writeFieldEnd();
+    }
+    if (this.force !== null && this.force !== undefined) {
+      output.writeFieldBegin('force', Thrift.Type.BOOL, 13);
+      output.writeBool(this.force);
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -10183,6 +10347,7 @@ const OntologyQuery = module.exports.OntologyQuery = class {
   constructor(args) {
     this.iri = null;
     this.acceptEncoding = null;
+    this.force = null;
     this.context = null;
     if (args) {
       if (args.iri !== undefined && args.iri !== null) {
@@ -10192,6 +10357,9 @@ const OntologyQuery = module.exports.OntologyQuery = class {
       }
       if (args.acceptEncoding !== undefined && args.acceptEncoding !== null) {
         this.acceptEncoding = args.acceptEncoding;
+      }
+      if (args.force !== undefined && args.force !== null) {
+        this.force = args.force;
       }
       if (args.context !== undefined && args.context !== null) {
         this.context = new ttypes.CallContext(args.context);
@@ -10223,6 +10391,13 @@ const OntologyQuery = module.exports.OntologyQuery = class {
           input.skip(ftype);
         }
         break;
+        case 3:
+        if (ftype == Thrift.Type.BOOL) {
+          this.force = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         case 10:
         if (ftype == Thrift.Type.STRUCT) {
           this.context = new ttypes.CallContext();
@@ -10250,6 +10425,11 @@ const OntologyQuery = module.exports.OntologyQuery = class {
     if (this.acceptEncoding !== null && this.acceptEncoding !== undefined) {
       output.writeFieldBegin('acceptEncoding', Thrift.Type.STRING, 2);
       output.writeString(this.acceptEncoding);
+      output.writeFieldEnd();
+    }
+    if (this.force !== null && this.force !== undefined) {
+      output.writeFieldBegin('force', Thrift.Type.BOOL, 3);
+      output.writeBool(this.force);
       output.writeFieldEnd();
     }
     if (this.context !== null && this.context !== undefined) {
@@ -10463,12 +10643,12 @@ const FormerName = module.exports.FormerName = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3334 = input.readListBegin();
-          const _size333 = _rtmp3334.size || 0;
-          for (let _i335 = 0; _i335 < _size333; ++_i335) {
-            let elem336 = null;
-            elem336 = input.readString();
-            this.services.push(elem336);
+          const _rtmp3341 = input.readListBegin();
+          const _size340 = _rtmp3341.size || 0;
+          for (let _i342 = 0; _i342 < _size340; ++_i342) {
+            let elem343 = null;
+            elem343 = input.readString();
+            this.services.push(elem343);
           }
           input.readListEnd();
         } else {
@@ -10494,10 +10674,10 @@ const FormerName = module.exports.FormerName = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter337 in this.services) {
-        if (this.services.hasOwnProperty(iter337)) {
-          iter337 = this.services[iter337];
-          output.writeString(iter337);
+      for (let iter344 in this.services) {
+        if (this.services.hasOwnProperty(iter344)) {
+          iter344 = this.services[iter344];
+          output.writeString(iter344);
         }
       }
       output.writeListEnd();
@@ -10590,12 +10770,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.synonyms = [];
-          const _rtmp3339 = input.readListBegin();
-          const _size338 = _rtmp3339.size || 0;
-          for (let _i340 = 0; _i340 < _size338; ++_i340) {
-            let elem341 = null;
-            elem341 = input.readString();
-            this.synonyms.push(elem341);
+          const _rtmp3346 = input.readListBegin();
+          const _size345 = _rtmp3346.size || 0;
+          for (let _i347 = 0; _i347 < _size345; ++_i347) {
+            let elem348 = null;
+            elem348 = input.readString();
+            this.synonyms.push(elem348);
           }
           input.readListEnd();
         } else {
@@ -10605,12 +10785,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.parents = [];
-          const _rtmp3343 = input.readListBegin();
-          const _size342 = _rtmp3343.size || 0;
-          for (let _i344 = 0; _i344 < _size342; ++_i344) {
-            let elem345 = null;
-            elem345 = input.readString();
-            this.parents.push(elem345);
+          const _rtmp3350 = input.readListBegin();
+          const _size349 = _rtmp3350.size || 0;
+          for (let _i351 = 0; _i351 < _size349; ++_i351) {
+            let elem352 = null;
+            elem352 = input.readString();
+            this.parents.push(elem352);
           }
           input.readListEnd();
         } else {
@@ -10620,12 +10800,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.children = [];
-          const _rtmp3347 = input.readListBegin();
-          const _size346 = _rtmp3347.size || 0;
-          for (let _i348 = 0; _i348 < _size346; ++_i348) {
-            let elem349 = null;
-            elem349 = input.readString();
-            this.children.push(elem349);
+          const _rtmp3354 = input.readListBegin();
+          const _size353 = _rtmp3354.size || 0;
+          for (let _i355 = 0; _i355 < _size353; ++_i355) {
+            let elem356 = null;
+            elem356 = input.readString();
+            this.children.push(elem356);
           }
           input.readListEnd();
         } else {
@@ -10656,13 +10836,13 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.was = [];
-          const _rtmp3351 = input.readListBegin();
-          const _size350 = _rtmp3351.size || 0;
-          for (let _i352 = 0; _i352 < _size350; ++_i352) {
-            let elem353 = null;
-            elem353 = new ttypes.FormerName();
-            elem353[Symbol.for("read")](input);
-            this.was.push(elem353);
+          const _rtmp3358 = input.readListBegin();
+          const _size357 = _rtmp3358.size || 0;
+          for (let _i359 = 0; _i359 < _size357; ++_i359) {
+            let elem360 = null;
+            elem360 = new ttypes.FormerName();
+            elem360[Symbol.for("read")](input);
+            this.was.push(elem360);
           }
           input.readListEnd();
         } else {
@@ -10693,10 +10873,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.synonyms !== null && this.synonyms !== undefined) {
       output.writeFieldBegin('synonyms', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.synonyms.length);
-      for (let iter354 in this.synonyms) {
-        if (this.synonyms.hasOwnProperty(iter354)) {
-          iter354 = this.synonyms[iter354];
-          output.writeString(iter354);
+      for (let iter361 in this.synonyms) {
+        if (this.synonyms.hasOwnProperty(iter361)) {
+          iter361 = this.synonyms[iter361];
+          output.writeString(iter361);
         }
       }
       output.writeListEnd();
@@ -10705,10 +10885,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.parents !== null && this.parents !== undefined) {
       output.writeFieldBegin('parents', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.parents.length);
-      for (let iter355 in this.parents) {
-        if (this.parents.hasOwnProperty(iter355)) {
-          iter355 = this.parents[iter355];
-          output.writeString(iter355);
+      for (let iter362 in this.parents) {
+        if (this.parents.hasOwnProperty(iter362)) {
+          iter362 = this.parents[iter362];
+          output.writeString(iter362);
         }
       }
       output.writeListEnd();
@@ -10717,10 +10897,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.children !== null && this.children !== undefined) {
       output.writeFieldBegin('children', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.children.length);
-      for (let iter356 in this.children) {
-        if (this.children.hasOwnProperty(iter356)) {
-          iter356 = this.children[iter356];
-          output.writeString(iter356);
+      for (let iter363 in this.children) {
+        if (this.children.hasOwnProperty(iter363)) {
+          iter363 = this.children[iter363];
+          output.writeString(iter363);
         }
       }
       output.writeListEnd();
@@ -10744,10 +10924,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.was !== null && this.was !== undefined) {
       output.writeFieldBegin('was', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.was.length);
-      for (let iter357 in this.was) {
-        if (this.was.hasOwnProperty(iter357)) {
-          iter357 = this.was[iter357];
-          iter357[Symbol.for("write")](output);
+      for (let iter364 in this.was) {
+        if (this.was.hasOwnProperty(iter364)) {
+          iter364 = this.was[iter364];
+          iter364[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10798,13 +10978,13 @@ const ConceptList = module.exports.ConceptList = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3359 = input.readListBegin();
-          const _size358 = _rtmp3359.size || 0;
-          for (let _i360 = 0; _i360 < _size358; ++_i360) {
-            let elem361 = null;
-            elem361 = new ttypes.ConceptSummary();
-            elem361[Symbol.for("read")](input);
-            this.concepts.push(elem361);
+          const _rtmp3366 = input.readListBegin();
+          const _size365 = _rtmp3366.size || 0;
+          for (let _i367 = 0; _i367 < _size365; ++_i367) {
+            let elem368 = null;
+            elem368 = new ttypes.ConceptSummary();
+            elem368[Symbol.for("read")](input);
+            this.concepts.push(elem368);
           }
           input.readListEnd();
         } else {
@@ -10846,10 +11026,10 @@ const ConceptList = module.exports.ConceptList = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.concepts.length);
-      for (let iter362 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter362)) {
-          iter362 = this.concepts[iter362];
-          iter362[Symbol.for("write")](output);
+      for (let iter369 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter369)) {
+          iter369 = this.concepts[iter369];
+          iter369[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11015,12 +11195,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.names = [];
-          const _rtmp3364 = input.readListBegin();
-          const _size363 = _rtmp3364.size || 0;
-          for (let _i365 = 0; _i365 < _size363; ++_i365) {
-            let elem366 = null;
-            elem366 = input.readString();
-            this.names.push(elem366);
+          const _rtmp3371 = input.readListBegin();
+          const _size370 = _rtmp3371.size || 0;
+          for (let _i372 = 0; _i372 < _size370; ++_i372) {
+            let elem373 = null;
+            elem373 = input.readString();
+            this.names.push(elem373);
           }
           input.readListEnd();
         } else {
@@ -11030,12 +11210,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.namePrefixes = [];
-          const _rtmp3368 = input.readListBegin();
-          const _size367 = _rtmp3368.size || 0;
-          for (let _i369 = 0; _i369 < _size367; ++_i369) {
-            let elem370 = null;
-            elem370 = input.readString();
-            this.namePrefixes.push(elem370);
+          const _rtmp3375 = input.readListBegin();
+          const _size374 = _rtmp3375.size || 0;
+          for (let _i376 = 0; _i376 < _size374; ++_i376) {
+            let elem377 = null;
+            elem377 = input.readString();
+            this.namePrefixes.push(elem377);
           }
           input.readListEnd();
         } else {
@@ -11045,12 +11225,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.tagPrefixes = [];
-          const _rtmp3372 = input.readListBegin();
-          const _size371 = _rtmp3372.size || 0;
-          for (let _i373 = 0; _i373 < _size371; ++_i373) {
-            let elem374 = null;
-            elem374 = input.readString();
-            this.tagPrefixes.push(elem374);
+          const _rtmp3379 = input.readListBegin();
+          const _size378 = _rtmp3379.size || 0;
+          for (let _i380 = 0; _i380 < _size378; ++_i380) {
+            let elem381 = null;
+            elem381 = input.readString();
+            this.tagPrefixes.push(elem381);
           }
           input.readListEnd();
         } else {
@@ -11060,12 +11240,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3376 = input.readListBegin();
-          const _size375 = _rtmp3376.size || 0;
-          for (let _i377 = 0; _i377 < _size375; ++_i377) {
-            let elem378 = null;
-            elem378 = input.readString();
-            this.concepts.push(elem378);
+          const _rtmp3383 = input.readListBegin();
+          const _size382 = _rtmp3383.size || 0;
+          for (let _i384 = 0; _i384 < _size382; ++_i384) {
+            let elem385 = null;
+            elem385 = input.readString();
+            this.concepts.push(elem385);
           }
           input.readListEnd();
         } else {
@@ -11086,10 +11266,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.names !== null && this.names !== undefined) {
       output.writeFieldBegin('names', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.names.length);
-      for (let iter379 in this.names) {
-        if (this.names.hasOwnProperty(iter379)) {
-          iter379 = this.names[iter379];
-          output.writeString(iter379);
+      for (let iter386 in this.names) {
+        if (this.names.hasOwnProperty(iter386)) {
+          iter386 = this.names[iter386];
+          output.writeString(iter386);
         }
       }
       output.writeListEnd();
@@ -11098,10 +11278,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.namePrefixes !== null && this.namePrefixes !== undefined) {
       output.writeFieldBegin('namePrefixes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.namePrefixes.length);
-      for (let iter380 in this.namePrefixes) {
-        if (this.namePrefixes.hasOwnProperty(iter380)) {
-          iter380 = this.namePrefixes[iter380];
-          output.writeString(iter380);
+      for (let iter387 in this.namePrefixes) {
+        if (this.namePrefixes.hasOwnProperty(iter387)) {
+          iter387 = this.namePrefixes[iter387];
+          output.writeString(iter387);
         }
       }
       output.writeListEnd();
@@ -11110,10 +11290,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.tagPrefixes !== null && this.tagPrefixes !== undefined) {
       output.writeFieldBegin('tagPrefixes', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.tagPrefixes.length);
-      for (let iter381 in this.tagPrefixes) {
-        if (this.tagPrefixes.hasOwnProperty(iter381)) {
-          iter381 = this.tagPrefixes[iter381];
-          output.writeString(iter381);
+      for (let iter388 in this.tagPrefixes) {
+        if (this.tagPrefixes.hasOwnProperty(iter388)) {
+          iter388 = this.tagPrefixes[iter388];
+          output.writeString(iter388);
         }
       }
       output.writeListEnd();
@@ -11122,10 +11302,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.concepts.length);
-      for (let iter382 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter382)) {
-          iter382 = this.concepts[iter382];
-          output.writeString(iter382);
+      for (let iter389 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter389)) {
+          iter389 = this.concepts[iter389];
+          output.writeString(iter389);
         }
       }
       output.writeListEnd();
@@ -11174,12 +11354,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3384 = input.readListBegin();
-          const _size383 = _rtmp3384.size || 0;
-          for (let _i385 = 0; _i385 < _size383; ++_i385) {
-            let elem386 = null;
-            elem386 = input.readI32();
-            this.scopes.push(elem386);
+          const _rtmp3391 = input.readListBegin();
+          const _size390 = _rtmp3391.size || 0;
+          for (let _i392 = 0; _i392 < _size390; ++_i392) {
+            let elem393 = null;
+            elem393 = input.readI32();
+            this.scopes.push(elem393);
           }
           input.readListEnd();
         } else {
@@ -11197,12 +11377,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.namespaces = [];
-          const _rtmp3388 = input.readListBegin();
-          const _size387 = _rtmp3388.size || 0;
-          for (let _i389 = 0; _i389 < _size387; ++_i389) {
-            let elem390 = null;
-            elem390 = input.readString();
-            this.namespaces.push(elem390);
+          const _rtmp3395 = input.readListBegin();
+          const _size394 = _rtmp3395.size || 0;
+          for (let _i396 = 0; _i396 < _size394; ++_i396) {
+            let elem397 = null;
+            elem397 = input.readString();
+            this.namespaces.push(elem397);
           }
           input.readListEnd();
         } else {
@@ -11212,12 +11392,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.tags = [];
-          const _rtmp3392 = input.readListBegin();
-          const _size391 = _rtmp3392.size || 0;
-          for (let _i393 = 0; _i393 < _size391; ++_i393) {
-            let elem394 = null;
-            elem394 = input.readString();
-            this.tags.push(elem394);
+          const _rtmp3399 = input.readListBegin();
+          const _size398 = _rtmp3399.size || 0;
+          for (let _i400 = 0; _i400 < _size398; ++_i400) {
+            let elem401 = null;
+            elem401 = input.readString();
+            this.tags.push(elem401);
           }
           input.readListEnd();
         } else {
@@ -11238,10 +11418,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter395 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter395)) {
-          iter395 = this.scopes[iter395];
-          output.writeI32(iter395);
+      for (let iter402 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter402)) {
+          iter402 = this.scopes[iter402];
+          output.writeI32(iter402);
         }
       }
       output.writeListEnd();
@@ -11255,10 +11435,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.namespaces !== null && this.namespaces !== undefined) {
       output.writeFieldBegin('namespaces', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.namespaces.length);
-      for (let iter396 in this.namespaces) {
-        if (this.namespaces.hasOwnProperty(iter396)) {
-          iter396 = this.namespaces[iter396];
-          output.writeString(iter396);
+      for (let iter403 in this.namespaces) {
+        if (this.namespaces.hasOwnProperty(iter403)) {
+          iter403 = this.namespaces[iter403];
+          output.writeString(iter403);
         }
       }
       output.writeListEnd();
@@ -11267,10 +11447,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.tags !== null && this.tags !== undefined) {
       output.writeFieldBegin('tags', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.tags.length);
-      for (let iter397 in this.tags) {
-        if (this.tags.hasOwnProperty(iter397)) {
-          iter397 = this.tags[iter397];
-          output.writeString(iter397);
+      for (let iter404 in this.tags) {
+        if (this.tags.hasOwnProperty(iter404)) {
+          iter404 = this.tags[iter404];
+          output.writeString(iter404);
         }
       }
       output.writeListEnd();
@@ -11327,12 +11507,12 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3399 = input.readListBegin();
-          const _size398 = _rtmp3399.size || 0;
-          for (let _i400 = 0; _i400 < _size398; ++_i400) {
-            let elem401 = null;
-            elem401 = input.readI32();
-            this.scopes.push(elem401);
+          const _rtmp3406 = input.readListBegin();
+          const _size405 = _rtmp3406.size || 0;
+          for (let _i407 = 0; _i407 < _size405; ++_i407) {
+            let elem408 = null;
+            elem408 = input.readI32();
+            this.scopes.push(elem408);
           }
           input.readListEnd();
         } else {
@@ -11364,13 +11544,13 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3403 = input.readListBegin();
-          const _size402 = _rtmp3403.size || 0;
-          for (let _i404 = 0; _i404 < _size402; ++_i404) {
-            let elem405 = null;
-            elem405 = new ttypes.TokenRule();
-            elem405[Symbol.for("read")](input);
-            this.rules.push(elem405);
+          const _rtmp3410 = input.readListBegin();
+          const _size409 = _rtmp3410.size || 0;
+          for (let _i411 = 0; _i411 < _size409; ++_i411) {
+            let elem412 = null;
+            elem412 = new ttypes.TokenRule();
+            elem412[Symbol.for("read")](input);
+            this.rules.push(elem412);
           }
           input.readListEnd();
         } else {
@@ -11399,10 +11579,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter406 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter406)) {
-          iter406 = this.scopes[iter406];
-          output.writeI32(iter406);
+      for (let iter413 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter413)) {
+          iter413 = this.scopes[iter413];
+          output.writeI32(iter413);
         }
       }
       output.writeListEnd();
@@ -11426,10 +11606,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter407 in this.rules) {
-        if (this.rules.hasOwnProperty(iter407)) {
-          iter407 = this.rules[iter407];
-          iter407[Symbol.for("write")](output);
+      for (let iter414 in this.rules) {
+        if (this.rules.hasOwnProperty(iter414)) {
+          iter414 = this.rules[iter414];
+          iter414[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11526,12 +11706,12 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3409 = input.readListBegin();
-          const _size408 = _rtmp3409.size || 0;
-          for (let _i410 = 0; _i410 < _size408; ++_i410) {
-            let elem411 = null;
-            elem411 = input.readI32();
-            this.scopes.push(elem411);
+          const _rtmp3416 = input.readListBegin();
+          const _size415 = _rtmp3416.size || 0;
+          for (let _i417 = 0; _i417 < _size415; ++_i417) {
+            let elem418 = null;
+            elem418 = input.readI32();
+            this.scopes.push(elem418);
           }
           input.readListEnd();
         } else {
@@ -11584,13 +11764,13 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3413 = input.readListBegin();
-          const _size412 = _rtmp3413.size || 0;
-          for (let _i414 = 0; _i414 < _size412; ++_i414) {
-            let elem415 = null;
-            elem415 = new ttypes.TokenRule();
-            elem415[Symbol.for("read")](input);
-            this.rules.push(elem415);
+          const _rtmp3420 = input.readListBegin();
+          const _size419 = _rtmp3420.size || 0;
+          for (let _i421 = 0; _i421 < _size419; ++_i421) {
+            let elem422 = null;
+            elem422 = new ttypes.TokenRule();
+            elem422[Symbol.for("read")](input);
+            this.rules.push(elem422);
           }
           input.readListEnd();
         } else {
@@ -11630,10 +11810,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter416 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter416)) {
-          iter416 = this.scopes[iter416];
-          output.writeI32(iter416);
+      for (let iter423 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter423)) {
+          iter423 = this.scopes[iter423];
+          output.writeI32(iter423);
         }
       }
       output.writeListEnd();
@@ -11672,10 +11852,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter417 in this.rules) {
-        if (this.rules.hasOwnProperty(iter417)) {
-          iter417 = this.rules[iter417];
-          iter417[Symbol.for("write")](output);
+      for (let iter424 in this.rules) {
+        if (this.rules.hasOwnProperty(iter424)) {
+          iter424 = this.rules[iter424];
+          iter424[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11749,12 +11929,12 @@ const NewToken = module.exports.NewToken = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3419 = input.readListBegin();
-          const _size418 = _rtmp3419.size || 0;
-          for (let _i420 = 0; _i420 < _size418; ++_i420) {
-            let elem421 = null;
-            elem421 = input.readString();
-            this.warnings.push(elem421);
+          const _rtmp3426 = input.readListBegin();
+          const _size425 = _rtmp3426.size || 0;
+          for (let _i427 = 0; _i427 < _size425; ++_i427) {
+            let elem428 = null;
+            elem428 = input.readString();
+            this.warnings.push(elem428);
           }
           input.readListEnd();
         } else {
@@ -11785,10 +11965,10 @@ const NewToken = module.exports.NewToken = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter422 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter422)) {
-          iter422 = this.warnings[iter422];
-          output.writeString(iter422);
+      for (let iter429 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter429)) {
+          iter429 = this.warnings[iter429];
+          output.writeString(iter429);
         }
       }
       output.writeListEnd();
@@ -11908,12 +12088,12 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.fallback = [];
-          const _rtmp3424 = input.readListBegin();
-          const _size423 = _rtmp3424.size || 0;
-          for (let _i425 = 0; _i425 < _size423; ++_i425) {
-            let elem426 = null;
-            elem426 = input.readString();
-            this.fallback.push(elem426);
+          const _rtmp3431 = input.readListBegin();
+          const _size430 = _rtmp3431.size || 0;
+          for (let _i432 = 0; _i432 < _size430; ++_i432) {
+            let elem433 = null;
+            elem433 = input.readString();
+            this.fallback.push(elem433);
           }
           input.readListEnd();
         } else {
@@ -11946,10 +12126,10 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
     if (this.fallback !== null && this.fallback !== undefined) {
       output.writeFieldBegin('fallback', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.fallback.length);
-      for (let iter427 in this.fallback) {
-        if (this.fallback.hasOwnProperty(iter427)) {
-          iter427 = this.fallback[iter427];
-          output.writeString(iter427);
+      for (let iter434 in this.fallback) {
+        if (this.fallback.hasOwnProperty(iter434)) {
+          iter434 = this.fallback[iter434];
+          output.writeString(iter434);
         }
       }
       output.writeListEnd();
@@ -12204,6 +12384,7 @@ const PageQuery = module.exports.PageQuery = class {
   constructor(args) {
     this.cursor = null;
     this.withGenerations = null;
+    this.withCleared = null;
     this.context = null;
     if (args) {
       if (args.cursor !== undefined && args.cursor !== null) {
@@ -12211,6 +12392,9 @@ const PageQuery = module.exports.PageQuery = class {
       }
       if (args.withGenerations !== undefined && args.withGenerations !== null) {
         this.withGenerations = args.withGenerations;
+      }
+      if (args.withCleared !== undefined && args.withCleared !== null) {
+        this.withCleared = args.withCleared;
       }
       if (args.context !== undefined && args.context !== null) {
         this.context = new ttypes.CallContext(args.context);
@@ -12242,6 +12426,13 @@ const PageQuery = module.exports.PageQuery = class {
           input.skip(ftype);
         }
         break;
+        case 3:
+        if (ftype == Thrift.Type.BOOL) {
+          this.withCleared = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         case 10:
         if (ftype == Thrift.Type.STRUCT) {
           this.context = new ttypes.CallContext();
@@ -12269,6 +12460,11 @@ const PageQuery = module.exports.PageQuery = class {
     if (this.withGenerations !== null && this.withGenerations !== undefined) {
       output.writeFieldBegin('withGenerations', Thrift.Type.BOOL, 2);
       output.writeBool(this.withGenerations);
+      output.writeFieldEnd();
+    }
+    if (this.withCleared !== null && this.withCleared !== undefined) {
+      output.writeFieldBegin('withCleared', Thrift.Type.BOOL, 3);
+      output.writeBool(this.withCleared);
       output.writeFieldEnd();
     }
     if (this.context !== null && this.context !== undefined) {
@@ -12311,13 +12507,13 @@ const PersistentListing = module.exports.PersistentListing = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.registrations = [];
-          const _rtmp3429 = input.readListBegin();
-          const _size428 = _rtmp3429.size || 0;
-          for (let _i430 = 0; _i430 < _size428; ++_i430) {
-            let elem431 = null;
-            elem431 = new ttypes.RegisterQuery();
-            elem431[Symbol.for("read")](input);
-            this.registrations.push(elem431);
+          const _rtmp3436 = input.readListBegin();
+          const _size435 = _rtmp3436.size || 0;
+          for (let _i437 = 0; _i437 < _size435; ++_i437) {
+            let elem438 = null;
+            elem438 = new ttypes.RegisterQuery();
+            elem438[Symbol.for("read")](input);
+            this.registrations.push(elem438);
           }
           input.readListEnd();
         } else {
@@ -12345,10 +12541,10 @@ const PersistentListing = module.exports.PersistentListing = class {
     if (this.registrations !== null && this.registrations !== undefined) {
       output.writeFieldBegin('registrations', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.registrations.length);
-      for (let iter432 in this.registrations) {
-        if (this.registrations.hasOwnProperty(iter432)) {
-          iter432 = this.registrations[iter432];
-          iter432[Symbol.for("write")](output);
+      for (let iter439 in this.registrations) {
+        if (this.registrations.hasOwnProperty(iter439)) {
+          iter439 = this.registrations[iter439];
+          iter439[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -12408,12 +12604,12 @@ const AdminState = module.exports.AdminState = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3434 = input.readListBegin();
-          const _size433 = _rtmp3434.size || 0;
-          for (let _i435 = 0; _i435 < _size433; ++_i435) {
-            let elem436 = null;
-            elem436 = input.readString();
-            this.tokens.push(elem436);
+          const _rtmp3441 = input.readListBegin();
+          const _size440 = _rtmp3441.size || 0;
+          for (let _i442 = 0; _i442 < _size440; ++_i442) {
+            let elem443 = null;
+            elem443 = input.readString();
+            this.tokens.push(elem443);
           }
           input.readListEnd();
         } else {
@@ -12423,13 +12619,13 @@ const AdminState = module.exports.AdminState = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.overrides = [];
-          const _rtmp3438 = input.readListBegin();
-          const _size437 = _rtmp3438.size || 0;
-          for (let _i439 = 0; _i439 < _size437; ++_i439) {
-            let elem440 = null;
-            elem440 = new ttypes.StatusQuery();
-            elem440[Symbol.for("read")](input);
-            this.overrides.push(elem440);
+          const _rtmp3445 = input.readListBegin();
+          const _size444 = _rtmp3445.size || 0;
+          for (let _i446 = 0; _i446 < _size444; ++_i446) {
+            let elem447 = null;
+            elem447 = new ttypes.StatusQuery();
+            elem447[Symbol.for("read")](input);
+            this.overrides.push(elem447);
           }
           input.readListEnd();
         } else {
@@ -12446,13 +12642,13 @@ const AdminState = module.exports.AdminState = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.weights = [];
-          const _rtmp3442 = input.readListBegin();
-          const _size441 = _rtmp3442.size || 0;
-          for (let _i443 = 0; _i443 < _size441; ++_i443) {
-            let elem444 = null;
-            elem444 = new ttypes.WeightQuery();
-            elem444[Symbol.for("read")](input);
-            this.weights.push(elem444);
+          const _rtmp3449 = input.readListBegin();
+          const _size448 = _rtmp3449.size || 0;
+          for (let _i450 = 0; _i450 < _size448; ++_i450) {
+            let elem451 = null;
+            elem451 = new ttypes.WeightQuery();
+            elem451[Symbol.for("read")](input);
+            this.weights.push(elem451);
           }
           input.readListEnd();
         } else {
@@ -12462,14 +12658,14 @@ const AdminState = module.exports.AdminState = class {
         case 5:
         if (ftype == Thrift.Type.MAP) {
           this.serviceNames = {};
-          const _rtmp3446 = input.readMapBegin();
-          const _size445 = _rtmp3446.size || 0;
-          for (let _i447 = 0; _i447 < _size445; ++_i447) {
-            let key448 = null;
-            let val449 = null;
-            key448 = input.readString();
-            val449 = input.readString();
-            Object.defineProperty(this.serviceNames, key448, { value: val449, configurable: true, enumerable: true, writable: true });
+          const _rtmp3453 = input.readMapBegin();
+          const _size452 = _rtmp3453.size || 0;
+          for (let _i454 = 0; _i454 < _size452; ++_i454) {
+            let key455 = null;
+            let val456 = null;
+            key455 = input.readString();
+            val456 = input.readString();
+            Object.defineProperty(this.serviceNames, key455, { value: val456, configurable: true, enumerable: true, writable: true });
           }
           input.readMapEnd();
         } else {
@@ -12490,10 +12686,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter450 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter450)) {
-          iter450 = this.tokens[iter450];
-          output.writeString(iter450);
+      for (let iter457 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter457)) {
+          iter457 = this.tokens[iter457];
+          output.writeString(iter457);
         }
       }
       output.writeListEnd();
@@ -12502,10 +12698,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.overrides !== null && this.overrides !== undefined) {
       output.writeFieldBegin('overrides', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.overrides.length);
-      for (let iter451 in this.overrides) {
-        if (this.overrides.hasOwnProperty(iter451)) {
-          iter451 = this.overrides[iter451];
-          iter451[Symbol.for("write")](output);
+      for (let iter458 in this.overrides) {
+        if (this.overrides.hasOwnProperty(iter458)) {
+          iter458 = this.overrides[iter458];
+          iter458[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -12519,10 +12715,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.weights !== null && this.weights !== undefined) {
       output.writeFieldBegin('weights', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRUCT, this.weights.length);
-      for (let iter452 in this.weights) {
-        if (this.weights.hasOwnProperty(iter452)) {
-          iter452 = this.weights[iter452];
-          iter452[Symbol.for("write")](output);
+      for (let iter459 in this.weights) {
+        if (this.weights.hasOwnProperty(iter459)) {
+          iter459 = this.weights[iter459];
+          iter459[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -12531,11 +12727,11 @@ const AdminState = module.exports.AdminState = class {
     if (this.serviceNames !== null && this.serviceNames !== undefined) {
       output.writeFieldBegin('serviceNames', Thrift.Type.MAP, 5);
       output.writeMapBegin(Thrift.Type.STRING, Thrift.Type.STRING, Thrift.objectLength(this.serviceNames));
-      for (let kiter453 in this.serviceNames) {
-        if (Object.hasOwn(this.serviceNames, kiter453)) {
-          let viter454 = this.serviceNames[kiter453];
-          output.writeString(kiter453);
-          output.writeString(viter454);
+      for (let kiter460 in this.serviceNames) {
+        if (Object.hasOwn(this.serviceNames, kiter460)) {
+          let viter461 = this.serviceNames[kiter460];
+          output.writeString(kiter460);
+          output.writeString(viter461);
         }
       }
       output.writeMapEnd();
@@ -12887,12 +13083,12 @@ const NodeStatus = module.exports.NodeStatus = class {
         case 10:
         if (ftype == Thrift.Type.LIST) {
           this.voters = [];
-          const _rtmp3456 = input.readListBegin();
-          const _size455 = _rtmp3456.size || 0;
-          for (let _i457 = 0; _i457 < _size455; ++_i457) {
-            let elem458 = null;
-            elem458 = input.readString();
-            this.voters.push(elem458);
+          const _rtmp3463 = input.readListBegin();
+          const _size462 = _rtmp3463.size || 0;
+          for (let _i464 = 0; _i464 < _size462; ++_i464) {
+            let elem465 = null;
+            elem465 = input.readString();
+            this.voters.push(elem465);
           }
           input.readListEnd();
         } else {
@@ -12986,10 +13182,10 @@ const NodeStatus = module.exports.NodeStatus = class {
     if (this.voters !== null && this.voters !== undefined) {
       output.writeFieldBegin('voters', Thrift.Type.LIST, 10);
       output.writeListBegin(Thrift.Type.STRING, this.voters.length);
-      for (let iter459 in this.voters) {
-        if (this.voters.hasOwnProperty(iter459)) {
-          iter459 = this.voters[iter459];
-          output.writeString(iter459);
+      for (let iter466 in this.voters) {
+        if (this.voters.hasOwnProperty(iter466)) {
+          iter466 = this.voters[iter466];
+          output.writeString(iter466);
         }
       }
       output.writeListEnd();

@@ -116,9 +116,19 @@ function tlsSource({ tls, tlsCa, tlsCert, tlsKey }, logger) {
   return () => loaded().context;
 }
 
+/**
+ * Whether the user has turned TLS off explicitly. It is asked only if TLS is not in use.
+ *
+ * @param {ClientOptions} options
+ */
+const isTlsOff = ({ tls }) => (tls ?? tlsVariable()) === false;
+
 /** Refuses other words, because taking one for "off" would send the token unencrypted. */
 function tlsVariable() {
-  const word = (variable('TLS') ?? 'false').toLowerCase();
+  const word = variable('TLS')?.toLowerCase();
+  if (!word) {
+    return undefined;
+  }
   if (!/^(true|yes|on|1|false|no|off|0)$/.test(word)) {
     throw new InvalidArgument('TAGBAHN_TLS', `must be true or false, got '${word}'`);
   }
@@ -159,4 +169,4 @@ function reading(field, file, read) {
   }
 }
 
-module.exports = { tlsSource, tokenSource, variable };
+module.exports = { isTlsOff, tlsSource, tokenSource, variable };

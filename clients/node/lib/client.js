@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 'use strict';
 
-const { tlsSource, tokenSource, variable } = require('./access.js');
+const { isTlsOff, tlsSource, tokenSource, variable } = require('./access.js');
 const checks = require('./checks.js');
 const { Descriptions } = require('./descriptions.js');
 const { InvalidArgument } = require('./errors.js');
@@ -57,10 +57,14 @@ class Client {
     const { timeoutMillis = 5000 } = options;
     const logger = checkedLogger(options.logger);
     const here = checkedLocality(options.locality);
+    const seeds = checkedSeeds(options.registry);
+    const token = tokenSource(options, logger);
+    const tls = tlsSource(options, logger);
     const nodes = new Nodes({
-      seeds: checkedSeeds(options.registry),
-      token: tokenSource(options, logger),
-      tls: tlsSource(options, logger),
+      seeds,
+      token,
+      tls,
+      loopbackOnly: Boolean(token()) && !tls() && !isTlsOff(options),
       namespace: checkedNamespace(options.namespace),
       caller: checks.optionalText('caller', options.caller),
       timeoutMillis: checks.millis('timeoutMillis', timeoutMillis),

@@ -14,9 +14,15 @@ const { Discovery } = require('./wire.js');
 /** The time that a node allows for a handshake by default. */
 const HANDSHAKE_MILLIS = 10_000;
 const DRAIN_MILLIS = 1000;
+const LOOPBACK = /^(::1$|(::ffff:)?127\.)/;
 
 /** A call has got no response in time, but its connection stays open. */
 class Timeout extends Unavailable {
+  name = 'Unavailable';
+}
+
+/** The token may not be sent to this node. */
+class Unencrypted extends Unavailable {
   name = 'Unavailable';
 }
 
@@ -31,6 +37,7 @@ class Connection {
   nodeHasMajority = true;
   #address;
   #host;
+  #loopbackOnly;
   /** @type {string | undefined} */
   #ipAddress;
   /** @type {net.Socket | undefined} */
@@ -44,18 +51,19 @@ class Connection {
   #unansweredSince = Infinity;
   /** @type {Promise<unknown> | undefined} */
   #refresh;
-  #knowsNamespaces = false;
 
   /**
    * @param {string} address
    * @param {Host} host the IP addresses of its name
    * @param {tls.SecureContext | undefined} secureContext
+   * @param {boolean} loopbackOnly whether a peer beyond loopback fails the handshake
    * @param {number} connectAt the end of the backoff
    * @param {number} deadline that of the first call
    */
-  constructor(address, host, secureContext, connectAt, deadline) {
+  constructor(address, host, secureContext, loopbackOnly, connectAt, deadline) {
     this.#address = address;
     this.#host = host;
+    this.#loopbackOnly = loopbackOnly;
     const output = { write: (/** @type {Buffer} */ frame) => this.#socket?.write(frame), flush() {} };
     this.#client = new Discovery.Client(output, MessageWriter);
     /** Gives the node's id, and its start as a time of `performance.now`. It sends no token. */
@@ -94,6 +102,11 @@ class Connection {
     this.#socket = socket.setNoDelay().unref();
     socket.on('connect', () => {
       this.#ipAddress = socket.remoteAddress ?? '';
+      if (this.#loopbackOnly && !LOOPBACK.test(this.#ipAddress)) {
+        this.#failure ??= new Unencrypted(`${this.#address}: the connection is unencrypted, so others on the network could read the token;`
+          + ' use TLS (tlsCa or TAGBAHN_TLS_CA), or turn it off explicitly with tls: false or TAGBAHN_TLS=false');
+        this.close();
+      }
     });
     const receive = frameDecoder((input) => {
       const { fname, mtype, rseqid } = input.readMessageBegin();
@@ -102,7 +115,7 @@ class Connection {
     socket.on('data', (data) => {
       this.#unansweredSince = Infinity;
       try {
-        receive(data);
+        receive(/** @type {Buffer} */ (data));
       } catch {
         this.close('the response is not a Thrift message; check the port and the TLS settings');
       }
@@ -145,24 +158,6 @@ class Connection {
         this.#refresh = undefined;
       }));
       await this.#within(deadline, () => refresh, () => this.#nodeMayBeBusy());
-    }
-  }
-
-  /**
-   * Fails for a node of a release without namespaces, which would ignore the namespace and use `default`.
-   *
-   * @param {{ns?: string}} context
-   * @param {number} deadline
-   */
-  async checkNamespaces(context, deadline) {
-    if (context.ns && context.ns !== 'default' && !this.#knowsNamespaces) {
-      await this.call('listNamespaces', { context }, deadline).catch((error) => {
-        // Only a node that has the method can refuse the token.
-        if (error instanceof Unavailable) {
-          throw error;
-        }
-      });
-      this.#knowsNamespaces = true;
     }
   }
 
@@ -286,3 +281,4 @@ class Connection {
 
 exports.Connection = Connection;
 exports.Timeout = Timeout;
+exports.Unencrypted = Unencrypted;

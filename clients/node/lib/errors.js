@@ -5,8 +5,16 @@ const { types } = require('./wire.js');
 
 /** @import * as api from '../api' */
 
+/** Also matches a token that was mistyped or cut short, as long as half of its secret is left. */
+const TOKEN = /(tgb_[a-zA-Z0-9]{1,16}_)[a-zA-Z0-9]{16,}/g;
+
 class RegistryError extends Error {
   name = this.constructor.name;
+
+  /** @param {string} [message] may quote a token that was given in place of a file name, an address or another value */
+  constructor(message) {
+    super(message?.replace(TOKEN, '$1...'));
+  }
 }
 
 /** @implements {api.InvalidArgument} */

@@ -44,6 +44,7 @@ class Lookup {
   #last;
   /** @type {Map<Instance, number>} */
   #retainedUntil = new Map();
+  #incompleteSince = Infinity;
   #answeredAt = -Infinity;
   #failedAt = -Infinity;
 
@@ -127,11 +128,14 @@ class Lookup {
     const now = performance.now();
     /** @type {Map<Instance, number>} */
     const retained = new Map();
+    const incomplete = response.degraded && response.degradedReason !== types.DegradedReason.EXPIRY_PAUSED;
+    this.#incompleteSince = incomplete ? Math.min(this.#incompleteSince, now) : Infinity;
     if (!this.#last || !this.#isRecent) {
       return retained;
     }
-    const incomplete = response.degraded && response.degradedReason !== types.DegradedReason.EXPIRY_PAUSED;
-    const suspect = incomplete || Math.max(this.#failedAt, this.#nodes.nodeStartedAt) > this.#answeredAt;
+    // A mark that lasts, as on a node without a majority, explains no new absence.
+    const newlyIncomplete = incomplete && now - this.#incompleteSince < GRACE_MILLIS;
+    const suspect = newlyIncomplete || Math.max(this.#failedAt, this.#nodes.nodeStartedAt) > this.#answeredAt;
     const [first] = listed.values();
     for (const instance of this.#last.instances) {
       const until = this.#retainedUntil.get(instance) ?? (suspect ? now + GRACE_MILLIS : now);

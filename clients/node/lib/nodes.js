@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 'use strict';
 
-const { Timeout } = require('./connection.js');
+const { Timeout, Unencrypted } = require('./connection.js');
 const { Dialer } = require('./dialer.js');
-const { RegistryError, Unavailable } = require('./errors.js');
+const { InvalidArgument, RegistryError, Unavailable } = require('./errors.js');
 const { MajoritySearch, SEARCH_MILLIS } = require('./majority.js');
 const { Pool } = require('./pool.js');
 const { distance } = require('./result.js');
@@ -19,6 +19,7 @@ const { types } = require('./wire.js');
  * @property {string[]} seeds
  * @property {() => string | undefined} token
  * @property {() => SecureContext | undefined} tls
+ * @property {boolean} loopbackOnly whether the client has a token, and TLS is neither on nor turned off
  * @property {string | undefined} namespace
  * @property {string | undefined} caller
  * @property {number} timeoutMillis
@@ -54,6 +55,12 @@ class Nodes {
   /** Whether a call has got no response from any node, and none has responded since. */
   isSilent = false;
   #settings;
+  /**
+   * The addresses that may not get the token.
+   *
+   * @type {Set<string>}
+   */
+  #unencrypted = new Set();
   /** The first one is in use. */
   #addresses;
   /** @type {Map<string, string>} */
@@ -205,7 +212,6 @@ class Nodes {
         this.#respondedAt = performance.now();
         this.#settings.onRestart();
       }
-      await connection.checkNamespaces(context, readyBy);
       this.nodeStartedAt = Math.max(this.nodeStartedAt, node.startedAt);
       if (!this.#following) {
         this.#following = true;
@@ -239,6 +245,12 @@ class Nodes {
         }
         if (this.#addresses[0] === address) {
           this.#addresses = [...this.#addresses.slice(1), address];
+        }
+      }
+      if (error instanceof Unencrypted) {
+        this.#unencrypted.add(address);
+        if (this.#settings.seeds.every((seed) => this.#unencrypted.has(seed))) {
+          throw new InvalidArgument('tls', error.message);
         }
       }
       throw error;
@@ -299,7 +311,7 @@ class Nodes {
 
   /** @param {string} address */
   #pool(address) {
-    const pool = this.#pools.get(address) ?? new Pool(address, this.#settings.tls);
+    const pool = this.#pools.get(address) ?? new Pool(address, this.#settings.tls, this.#settings.loopbackOnly);
     this.#pools.set(address, pool);
     return pool;
   }

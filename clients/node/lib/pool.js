@@ -19,6 +19,7 @@ class Pool {
   host = new Host();
   #address;
   #tls;
+  #loopbackOnly;
   /** @type {Connection[]} */
   #idle = [];
   #isClosed = false;
@@ -30,10 +31,12 @@ class Pool {
   /**
    * @param {string} address
    * @param {() => SecureContext | undefined} tls
+   * @param {boolean} loopbackOnly
    */
-  constructor(address, tls) {
+  constructor(address, tls, loopbackOnly) {
     this.#address = address;
     this.#tls = tls;
+    this.#loopbackOnly = loopbackOnly;
   }
 
   /**
@@ -72,7 +75,7 @@ class Pool {
     if (this.#connectAt >= deadline) {
       throw this.#failure;
     }
-    const connection = new Connection(this.#address, this.host, this.#tls(), this.#connectAt, deadline);
+    const connection = new Connection(this.#address, this.host, this.#tls(), this.#loopbackOnly, this.#connectAt, deadline);
     connection.handshake.then(
       () => {
         this.#failures = 0;

@@ -9,8 +9,8 @@ const { NoInstances } = require('./errors.js');
 /** @implements {api.Result} */
 class Result {
   #here;
-  /** @type {api.Instance[] | undefined} */
-  #candidates;
+  /** @type {ReturnType<typeof choiceOf> | undefined} */
+  #choice;
 
   /**
    * @param {Partial<Omit<api.Result, 'pick'>>} fields
@@ -26,16 +26,33 @@ class Result {
   }
 
   pick() {
-    const candidates = (this.#candidates ??= bestOf(this.instances, this.#here));
-    let rest = Math.floor(Math.random() * candidates.reduce((sum, { weight }) => sum + weight, 0));
-    for (const instance of candidates) {
-      rest -= instance.weight;
-      if (rest < 0) {
-        return instance;
+    const { candidates, weightSums } = (this.#choice ??= choiceOf(bestOf(this.instances, this.#here)));
+    if (candidates.length === 0) {
+      throw new NoInstances(['no instance is available', ...this.diagnostics].join('; '));
+    }
+    let low = 0;
+    let high = candidates.length - 1;
+    const point = Math.random() * weightSums[high];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (weightSums[middle] > point) {
+        high = middle;
+      } else {
+        low = middle + 1;
       }
     }
-    throw new NoInstances(['no instance is available', ...this.diagnostics].join('; '));
+    return candidates[low];
   }
+}
+
+/**
+ * Adds the running totals of the weights, so that a pick is a binary search.
+ *
+ * @param {api.Instance[]} candidates
+ */
+function choiceOf(candidates) {
+  let sum = 0;
+  return { candidates, weightSums: candidates.map(({ weight }) => (sum += weight)) };
 }
 
 /**

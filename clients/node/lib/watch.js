@@ -151,7 +151,10 @@ class Watch {
       this.#healthy = false;
       return backoff(error, ++this.#failedPolls);
     }
-    this.#result = stale ?? new Result({ stale: true, diagnostics: [messageOf(error)] }, this.#shared.here);
+    // During an outage, each node fails with another message, which should not wake the listener.
+    const reason = stale && error instanceof Unavailable ? 'the registry is unavailable' : messageOf(error);
+    const diagnostics = [...(stale?.diagnostics ?? []), reason];
+    this.#result = new Result({ ...stale, stale: true, diagnostics }, this.#shared.here);
     return this.#retries.failed(error);
   }
 

@@ -94,9 +94,16 @@ def tls_source(
     return Reloaded("the TLS files", TlsFiles(ca, cert, key).read, interval_seconds=0).current
 
 
-def tls_variable() -> bool:
+def is_tls_off(tls: bool | None) -> bool:
+    """Whether the user has turned TLS off explicitly. It is asked only if TLS is not in use."""
+    return tls is False or tls_variable() is False
+
+
+def tls_variable() -> bool | None:
     """Refuses other words, because taking one for "off" would send the token unencrypted."""
-    word = (variable("TLS") or "false").lower()
+    word = (variable("TLS") or "").lower()
+    if not word:
+        return None
     if word not in ("true", "yes", "on", "1", "false", "no", "off", "0"):
         raise InvalidArgument("TAGBAHN_TLS", f"must be true or false, got {word!r}")
     return word in ("true", "yes", "on", "1")

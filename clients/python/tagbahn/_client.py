@@ -12,7 +12,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Self, Unpack
 
 from . import _checks, ttypes
-from ._access import File, tls_source, token_source, variable
+from ._access import File, is_tls_off, tls_source, token_source, variable
 from ._descriptions import Descriptions
 from ._errors import InvalidArgument, RegistryError
 from ._lookup import Lookup
@@ -36,7 +36,8 @@ class Client:
         namespace: Default: TAGBAHN_NAMESPACE, or the token's only namespace, or `default`.
         token: Default: TAGBAHN_TOKEN.
         token_file: A file with the token, which is reloaded when it changes. Default: TAGBAHN_TOKEN_FILE.
-        tls: Whether to use TLS. Default: TAGBAHN_TLS, or True if a TLS file is given.
+        tls: Whether to use TLS. Default: TAGBAHN_TLS, or True if a TLS file is given. Without TLS, a token is sent
+            beyond loopback only if this or TAGBAHN_TLS is explicitly false.
         tls_ca: A PEM file of the CAs to trust. Default: TAGBAHN_TLS_CA, or the system's CAs.
         tls_cert: A PEM client certificate.
         tls_key: The unencrypted PEM key of the client certificate.
@@ -62,10 +63,15 @@ class Client:
         timeout_seconds: float = 5.0,
     ) -> None:
         self._here = checked_locality(locality)
+        seeds = checked_seeds(registry)
+        current_token = token_source(token, token_file)
+        current_tls = tls_source(tls, tls_ca, tls_cert, tls_key)
+        loopback_only = bool(current_token()) and not current_tls() and not is_tls_off(tls)
         self._nodes = Nodes(
-            checked_seeds(registry),
-            token_source(token, token_file),
-            tls_source(tls, tls_ca, tls_cert, tls_key),
+            seeds,
+            current_token,
+            current_tls,
+            loopback_only,
             checked_namespace(namespace),
             _checks.optional_text("caller", caller),
             _checks.seconds("timeout_seconds", timeout_seconds),

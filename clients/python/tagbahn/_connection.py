@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Framed binary Thrift over one socket. The Thrift library only encodes, because its transports have no deadlines."""
 
+import ipaddress
 import math
 import socket
 import ssl
@@ -31,6 +32,10 @@ class Moved(ConnectionError):
     """A long poll was given up, because the client has found a node with a majority."""
 
 
+class Unencrypted(ConnectionError):
+    """The token may not be sent to this node."""
+
+
 class Connection:
     """A connection to one node, for one thread at a time. Deadlines are times of `time.monotonic`.
 
@@ -54,6 +59,20 @@ class Connection:
         self._ping: int | None = None  # The sequence number of the ping whose response is awaited.
         self._pinged_at = time.monotonic()
 
+    def require_loopback(self) -> None:
+        """Closes the connection, before anything is sent, if it leads beyond loopback."""
+        try:
+            peer = ipaddress.ip_address(self._socket.getpeername()[0])
+            if not (getattr(peer, "ipv4_mapped", None) or peer).is_loopback:
+                raise Unencrypted(
+                    "the connection is unencrypted, so others on the network could read the token; use TLS (tls_ca or"
+                    " TAGBAHN_TLS_CA), or turn it off explicitly with tls=False or TAGBAHN_TLS=false"
+                )
+        except OSError:
+            self.close()
+            self.failed()
+            raise
+
     def handshake(self, deadline: float) -> None:
         """Sets up TLS, and asks for the node's status. It sends no token."""
         host, tls = self._host, self._tls
@@ -74,7 +93,6 @@ class Connection:
         self._ping_answered(status)
         self.node_id: str = status.id
         self.node_started_at: float = time.monotonic() - status.uptimeMillis / 1000
-        self.knows_namespaces = False
 
     @property
     def silent_seconds(self) -> float:

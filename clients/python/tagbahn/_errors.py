@@ -4,11 +4,14 @@
 import contextlib
 import logging
 import random
+import re
 from typing import Any
 
 from . import ttypes
 
 BACKOFF_SECONDS_MAX = 5.0
+TOKEN = re.compile(r"(tgb_[a-zA-Z0-9]{1,16}_)[a-zA-Z0-9]{16,}")
+"""Also matches a token that was mistyped or cut short, as long as half of its secret is left."""
 
 
 class GuardedLogger(logging.LoggerAdapter[logging.Logger]):
@@ -24,6 +27,10 @@ log = GuardedLogger(logging.getLogger("tagbahn"))
 
 class RegistryError(Exception):
     """The base class of the client's errors."""
+
+    def __init__(self, *texts: object) -> None:
+        # A message may quote a token that was given in place of a file name, an address or another value.
+        super().__init__(*(TOKEN.sub(r"\1...", text) if isinstance(text, str) else text for text in texts))
 
 
 class InvalidArgument(RegistryError, ValueError):

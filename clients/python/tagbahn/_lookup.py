@@ -51,6 +51,7 @@ class Lookup:
         self._nodes = nodes
         self._here = here
         self._memory: Memory | None = None
+        self._incomplete_since = math.inf
 
     def during_outage(self) -> Result | None:
         """Returns the last result, marked as stale, if the registry is known not to respond. It makes no call."""
@@ -81,9 +82,9 @@ class Lookup:
 
     def accept(self, rows: Sequence[Instance], response: Any) -> Result:
         service = self._target.service
-        listed = {row.id: row for row in rows if service in (None, row.service)}
+        listed = {row.id: row for row in rows if service is None or row.service == service}
         # A plain tag that is spelled like the service keeps the tag lookup from using the namespace's fallback list.
-        shadowed = any(row.id not in listed for row in rows) and not any(map(can_take_calls, listed.values()))
+        shadowed = not any(map(can_take_calls, listed.values())) and any(row.id not in listed for row in rows)
         if shadowed:
             response = self._nodes.call("query", self._target.as_query())
             listed = {row.id: row for row in rows_of(response)}
@@ -103,10 +104,15 @@ class Lookup:
         """Returns the missing instances to keep, each with the end of its grace period."""
         memory = self._memory
         now = time.monotonic()
+        incomplete = response.degraded and response.degradedReason != ttypes.DegradedReason.EXPIRY_PAUSED
+        self._incomplete_since = min(self._incomplete_since, now) if incomplete else math.inf
         if memory is None or not memory.is_recent():
             return {}
-        incomplete = response.degraded and response.degradedReason != ttypes.DegradedReason.EXPIRY_PAUSED
-        suspect = incomplete or max(memory.failed_at, self._nodes.node_started_at) > memory.answered_at
+        # A mark that lasts, as on a node without a majority, explains no new absence.
+        newly_incomplete = incomplete and now - self._incomplete_since < GRACE_SECONDS
+        suspect = newly_incomplete or max(memory.failed_at, self._nodes.node_started_at) > memory.answered_at
+        if not suspect and not memory.retained_until:
+            return {}
         namespace = next((instance.namespace for instance in listed.values()), None)
         retained = {}
         for instance in memory.result.instances:

@@ -15,7 +15,7 @@ from typing import Any
 
 from . import _checks, ttypes
 from ._checks import Address
-from ._connection import CannotRun, Connection, Moved
+from ._connection import CannotRun, Connection, Moved, Unencrypted
 from ._dialer import Dialer
 from ._errors import InvalidArgument, RegistryError, Unavailable, log
 from ._majority import SEARCH_SECONDS, MajoritySearch
@@ -45,6 +45,7 @@ class Nodes:
         seeds: Sequence[Address],
         token: Callable[[], str | None],
         tls: Callable[[], ssl.SSLContext | None],
+        loopback_only: bool,
         namespace: str | None,
         caller: str | None,
         timeout_seconds: float,
@@ -58,12 +59,14 @@ class Nodes:
         """Whether a call has got no response from any node, and none has responded since."""
         self._responses = 0
         self._responded_at = math.inf
-        self._pools = {seed: Pool(seed, tls) for seed in seeds}
+        self._pools = {seed: Pool(seed, tls, loopback_only) for seed in seeds}
         self._seeds = sorted(seeds, key=lambda seed: self._pools[seed].host.rank)
         self._here = here
         self._on_restart = on_restart
         self._token = token
         self._tls = tls
+        self._loopback_only = loopback_only
+        self._unencrypted: set[Address] = set()  # The addresses that may not get the token.
         self._namespace = namespace
         self._caller = caller
         self._service: str | None = None
@@ -158,7 +161,6 @@ class Nodes:
         try:
             address = self._prefer_majority(address, ready_by, stop)
             with self._connection(address, ready_by, stop, seeks_majority=True) as connection:
-                check_namespaces(connection, context, ready_by)
                 self._connected(connection)
                 if stop:
                     has_moved = functools.partial(self._poll_moves, address, connection)
@@ -175,6 +177,10 @@ class Nodes:
                 self._responded()
             if not (isinstance(error, Moved) or (stop and stop.is_stopped)):
                 self._move_on_from(address)
+            if isinstance(error, Unencrypted):
+                self._unencrypted.add(address)
+                if self._unencrypted.issuperset(self._seeds):
+                    raise InvalidArgument("tls", f"{address}: {error}") from None
             raise Unavailable(f"{address}: {error}") from None
         self._responded()
         return response
@@ -254,7 +260,9 @@ class Nodes:
         self.is_silent = False
 
     def _pool(self, address: Address) -> Pool:
-        pool = self._pools.get(address) or self._pools.setdefault(address, Pool(address, self._tls))
+        pool = self._pools.get(address)
+        if pool is None:
+            pool = self._pools.setdefault(address, Pool(address, self._tls, self._loopback_only))
         if self._follower.is_stopped:
             pool.close()
         return pool
@@ -343,12 +351,3 @@ class Nodes:
 
 def is_refusal_of_one_node(error: RegistryError) -> bool:
     return isinstance(error, Unavailable) and error.signal == "TRY_ELSEWHERE"
-
-
-def check_namespaces(connection: Connection, context: Any, deadline: float) -> None:
-    """Fails for a node of a release without namespaces, which would ignore the namespace and use `default`."""
-    if context.ns not in (None, "default") and not connection.knows_namespaces:
-        # Only a node that has the method can send one of its errors.
-        with contextlib.suppress(RegistryError):
-            connection.call("listNamespaces", ttypes.ListNamespacesQuery(context=context), deadline)
-        connection.knows_namespaces = True

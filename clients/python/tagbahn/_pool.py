@@ -66,11 +66,12 @@ class Pool:
     is short of CPU would otherwise spend it all on handshakes that its clients have abandoned.
     """
 
-    def __init__(self, address: Address, tls: Callable[[], ssl.SSLContext | None]) -> None:
+    def __init__(self, address: Address, tls: Callable[[], ssl.SSLContext | None], loopback_only: bool) -> None:
         self.host = Host(address)
         self.node_id = ""
         """The id of the node that the latest connection led to."""
         self._tls = tls
+        self._loopback_only = loopback_only
         self._idle: deque[Connection] = deque()
         self._unclaimed: dict[Handshake, bool] = {}  # The thread that removes a handshake owns it.
         self._is_closed = False
@@ -132,7 +133,10 @@ class Pool:
                 fits = handshake.connection.endpoint == endpoint and not handshake.error
                 if fits and self._unclaimed.pop(handshake, False):
                     return handshake
-            return Handshake(Connection(self.host, endpoint, self._tls(), seconds), deadline, self._handshake_ended)
+            connection = Connection(self.host, endpoint, self._tls(), seconds)
+            if self._loopback_only:
+                connection.require_loopback()
+            return Handshake(connection, deadline, self._handshake_ended)
 
         if self._connect_at >= deadline:
             raise ConnectionError(self._failure)

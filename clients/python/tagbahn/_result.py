@@ -4,12 +4,14 @@
 import itertools
 import random
 from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
-from functools import cached_property
+from dataclasses import dataclass, field
+from functools import cached_property, lru_cache
 from typing import Any
 
 from ._checks import Address
 from ._errors import NoInstances
+
+SHARED_LOCALITIES_MAX = 256
 
 
 @dataclass(frozen=True)
@@ -22,14 +24,20 @@ class Locality:
 
     def distance_to(self, other: "Locality") -> int:
         """Returns 0 for the same node, 1 for the same zone, 2 for the same region, and otherwise 3."""
-        pairs = ((self.region, other.region), (self.zone, other.zone), (self.node, other.node))
         distance = 3
-        for level, (here, there) in zip((2, 1, 0), pairs, strict=True):
-            if here and there:
-                if here != there:
-                    break
-                distance = level
-        return distance
+        if self.region and other.region:
+            if self.region != other.region:
+                return distance
+            distance = 2
+        if self.zone and other.zone:
+            if self.zone != other.zone:
+                return distance
+            distance = 1
+        return 0 if self.node and self.node == other.node else distance
+
+
+_NOWHERE = Locality()
+_shared_locality = lru_cache(SHARED_LOCALITIES_MAX)(Locality)
 
 
 @dataclass(frozen=True)
@@ -59,24 +67,34 @@ def can_take_calls(instance: Instance) -> bool:
     return instance.weight > 0
 
 
+def _new_instance(fields: dict[str, Any]) -> Instance:
+    """Sets all fields at once. The constructor of a frozen dataclass takes several times as long."""
+    instance = object.__new__(Instance)
+    object.__setattr__(instance, "__dict__", fields)
+    return instance
+
+
 def _with_own_mappings(instance: Instance) -> Instance:
-    return replace(instance, named_ports=dict(instance.named_ports), metadata=dict(instance.metadata))
+    mappings = {"named_ports": dict(instance.named_ports), "metadata": dict(instance.metadata)}
+    return _new_instance(vars(instance) | mappings)
 
 
 def instance_from_wire(peer: Any, preferred: int = 0) -> Instance:
     wire = peer.instance
     place = wire.locality
-    return Instance(
-        id=wire.id,
-        service=wire.serviceName,
-        namespace=wire.ns or "default",
-        host=wire.host,
-        port=wire.port,
-        weight=100 if wire.weight is None else wire.weight,
-        locality=Locality(place.node, place.zone, place.region) if place else Locality(),
-        named_ports=wire.namedPorts or {},
-        metadata=wire.metadata or {},
-        preferred=preferred,
+    return _new_instance(
+        {
+            "id": wire.id,
+            "service": wire.serviceName,
+            "namespace": wire.ns or "default",
+            "host": wire.host,
+            "port": wire.port,
+            "weight": 100 if wire.weight is None else wire.weight,
+            "locality": _shared_locality(place.node, place.zone, place.region) if place else _NOWHERE,
+            "named_ports": wire.namedPorts or {},
+            "metadata": wire.metadata or {},
+            "preferred": preferred,
+        }
     )
 
 
@@ -91,7 +109,7 @@ class Result:
     """The registry says that live instances may be missing, or dead ones included."""
     diagnostics: tuple[str, ...] = ()
     """The registry's hints, such as unknown terms."""
-    _here: Locality = field(default=Locality(), repr=False)
+    _here: Locality = field(default=_NOWHERE, repr=False)
 
     def pick(self) -> Instance:
         """Chooses by weight among the nearest of the instances that meet the most `prefer` terms.
@@ -105,10 +123,12 @@ class Result:
 
     @cached_property
     def _candidates(self) -> tuple[list[Instance], list[int]]:
-        def rank(instance: Instance) -> tuple[int, int]:
-            return -instance.preferred, self._here.distance_to(instance.locality)
-
-        usable = [instance for instance in self.instances if can_take_calls(instance)]
-        best = min(map(rank, usable), default=None)
-        candidates = [instance for instance in usable if rank(instance) == best]
-        return candidates, list(itertools.accumulate(instance.weight for instance in candidates))
+        candidates = [instance for instance in self.instances if can_take_calls(instance)]
+        most_preferred = max([instance.preferred for instance in candidates], default=0)
+        if most_preferred:
+            candidates = [instance for instance in candidates if instance.preferred == most_preferred]
+        if self._here != _NOWHERE:
+            distances = [self._here.distance_to(instance.locality) for instance in candidates]
+            nearest = min(distances, default=0)
+            candidates = [each for each, distance in zip(candidates, distances, strict=True) if distance == nearest]
+        return candidates, list(itertools.accumulate([instance.weight for instance in candidates]))

@@ -2,6 +2,7 @@
 """Keeps the result of a lookup current with long polls."""
 
 import inspect
+import itertools
 import re
 import threading
 from collections.abc import Callable
@@ -53,7 +54,7 @@ class Watch:
 
     @property
     def result(self) -> Result:
-        """The current result. Until the registry has given one, it is empty and stale, and its diagnostics say why."""
+        """The current result. While the watch fails, it is stale, and its diagnostics say why."""
         self._nodes.check_process()
         return replace(self._result, stale=True) if self._stop.is_stopped else self._result
 
@@ -123,7 +124,7 @@ class Watch:
         if not fits or delta.base != self._token or delta.baseRows != len(self._rows):
             self._wants_delta = False
             raise Unavailable("the node sent changes to another result")
-        return [row for start, end in ranges for row in pool[start:end]]
+        return list(itertools.chain.from_iterable(pool[start:end] for start, end in ranges))
 
     def _failed(self, error: RegistryError) -> float:
         stale = self._lookup.failed()
@@ -132,7 +133,10 @@ class Watch:
             self._healthy = False
             self._failed_polls += 1
             return backoff(error, self._failed_polls)
-        self._result = stale or Result(stale=True, diagnostics=(str(error),))
+        # During an outage, each node fails with another message, which should not wake the listener.
+        reason = "the registry is unavailable" if stale and isinstance(error, Unavailable) else str(error)
+        last = stale or Result(stale=True)
+        self._result = replace(last, diagnostics=(*last.diagnostics, reason))
         if stale:
             self._listener.wake()
         return self._retries.failed(error)

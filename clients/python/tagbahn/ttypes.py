@@ -1733,12 +1733,13 @@ class RegisterQuery(object):
      - newProcess: For an instance with a health check. True if no registration of this process has been accepted yet: it then starts
     without the verdict of its predecessor. False otherwise: it keeps its verdict, and is not hidden again if the
     registry has lost it. If absent, the instance keeps the verdict that the registry has for the same check.
+     - restored: The registration comes from a snapshot, and so may have a wildcard host that an earlier release accepted.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, instance = None, serviceTags = None, leaseMillis = None, mode = None, generation = None, persistent = None, context = None, newProcess = None,):
+    def __init__(self, instance = None, serviceTags = None, leaseMillis = None, mode = None, generation = None, persistent = None, context = None, newProcess = None, restored = None,):
         self.instance = instance
         self.serviceTags = serviceTags
         self.leaseMillis = leaseMillis
@@ -1747,6 +1748,7 @@ class RegisterQuery(object):
         self.persistent = persistent
         self.context = context
         self.newProcess = newProcess
+        self.restored = restored
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -1804,6 +1806,11 @@ class RegisterQuery(object):
                     self.newProcess = iprot.readBool()
                 else:
                     iprot.skip(ftype)
+            elif fid == 12:
+                if ftype == TType.BOOL:
+                    self.restored = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -1849,6 +1856,10 @@ class RegisterQuery(object):
         if self.newProcess is not None:
             oprot.writeFieldBegin('newProcess', TType.BOOL, 11)
             oprot.writeBool(self.newProcess)
+            oprot.writeFieldEnd()
+        if self.restored is not None:
+            oprot.writeFieldBegin('restored', TType.BOOL, 12)
+            oprot.writeBool(self.restored)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -5139,17 +5150,19 @@ class ListServicesQuery(object):
     `draining` or `out-of-service`. A leading `-` reverses the order.
      - limit: 1 to 10000; default 1000.
      - cursor
+     - ignoreIsolation: As in `ListInstancesQuery`.
      - context
 
     """
     thrift_spec = None
 
 
-    def __init__(self, search = None, sort = None, limit = None, cursor = None, context = None,):
+    def __init__(self, search = None, sort = None, limit = None, cursor = None, ignoreIsolation = None, context = None,):
         self.search = search
         self.sort = sort
         self.limit = limit
         self.cursor = cursor
+        self.ignoreIsolation = ignoreIsolation
         self.context = context
 
     def read(self, iprot):
@@ -5179,6 +5192,11 @@ class ListServicesQuery(object):
             elif fid == 4:
                 if ftype == TType.STRING:
                     self.cursor = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.BOOL:
+                    self.ignoreIsolation = iprot.readBool()
                 else:
                     iprot.skip(ftype)
             elif fid == 10:
@@ -5213,6 +5231,10 @@ class ListServicesQuery(object):
         if self.cursor is not None:
             oprot.writeFieldBegin('cursor', TType.STRING, 4)
             oprot.writeString(self.cursor.encode('utf-8') if sys.version_info[0] == 2 else self.cursor)
+            oprot.writeFieldEnd()
+        if self.ignoreIsolation is not None:
+            oprot.writeFieldBegin('ignoreIsolation', TType.BOOL, 5)
+            oprot.writeBool(self.ignoreIsolation)
             oprot.writeFieldEnd()
         if self.context is not None:
             oprot.writeFieldBegin('context', TType.STRUCT, 10)
@@ -5457,17 +5479,19 @@ class ListInstancesQuery(object):
      - cursor
      - instanceIds: Read only these instances, at most 100, instead of using the three fields above. A node of an earlier release ignores
     this field and lists all instances.
+     - ignoreIsolation: True to leave the result unmarked if all that it may lack are the registrations at nodes that are cut off. Default false.
      - context
 
     """
     thrift_spec = None
 
 
-    def __init__(self, selection = None, limit = None, cursor = None, instanceIds = None, context = None,):
+    def __init__(self, selection = None, limit = None, cursor = None, instanceIds = None, ignoreIsolation = None, context = None,):
         self.selection = selection
         self.limit = limit
         self.cursor = cursor
         self.instanceIds = instanceIds
+        self.ignoreIsolation = ignoreIsolation
         self.context = context
 
     def read(self, iprot):
@@ -5505,6 +5529,11 @@ class ListInstancesQuery(object):
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.BOOL:
+                    self.ignoreIsolation = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
             elif fid == 10:
                 if ftype == TType.STRUCT:
                     self.context = CallContext()
@@ -5540,6 +5569,10 @@ class ListInstancesQuery(object):
             for iter231 in self.instanceIds:
                 oprot.writeString(iter231.encode('utf-8') if sys.version_info[0] == 2 else iter231)
             oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.ignoreIsolation is not None:
+            oprot.writeFieldBegin('ignoreIsolation', TType.BOOL, 5)
+            oprot.writeBool(self.ignoreIsolation)
             oprot.writeFieldEnd()
         if self.context is not None:
             oprot.writeFieldBegin('context', TType.STRUCT, 10)
@@ -6678,7 +6711,7 @@ class ReportedSelection(object):
 
     Attributes:
      - questionId: A digest of the reasoning and the query, without its values.
-     - valuesId: A digest of the values that are bound.
+     - valuesId: A digest of the values that are bound, keyed by the query's text and the token if any is hidden.
      - question: For people, like `boundValues`: one line of at most 1000 characters.
      - boundValues
      - semantic: Present if the caller also selects whatever the registry finds for this query.
@@ -7473,99 +7506,6 @@ class ChangeInstancesResult(object):
         return not (self == other)
 
 
-class WithdrawnQuery(object):
-    """
-    Attributes:
-     - instanceIds: At most 1000.
-     - context
-     - ignoreChecks: Whether to leave out the instances that only fail a health check. With either value, a limited token learns of every id that has left,
-    and may ask about the fallbacks of its namespace. Nodes before 0.8.0 ignore this field.
-
-    """
-    thrift_spec = None
-
-
-    def __init__(self, instanceIds = None, context = None, ignoreChecks = None,):
-        self.instanceIds = instanceIds
-        self.context = context
-        self.ignoreChecks = ignoreChecks
-
-    def read(self, iprot):
-        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
-            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
-            return
-        iprot.readStructBegin()
-        while True:
-            (fname, ftype, fid) = iprot.readFieldBegin()
-            if ftype == TType.STOP:
-                break
-            if fid == 1:
-                if ftype == TType.LIST:
-                    self.instanceIds = []
-                    (_etype354, _size351) = iprot.readListBegin()
-                    for _i355 in range(_size351):
-                        _elem356 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.instanceIds.append(_elem356)
-                    iprot.readListEnd()
-                else:
-                    iprot.skip(ftype)
-            elif fid == 10:
-                if ftype == TType.STRUCT:
-                    self.context = CallContext()
-                    self.context.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            elif fid == 11:
-                if ftype == TType.BOOL:
-                    self.ignoreChecks = iprot.readBool()
-                else:
-                    iprot.skip(ftype)
-            else:
-                iprot.skip(ftype)
-            iprot.readFieldEnd()
-        iprot.readStructEnd()
-
-    def write(self, oprot):
-        self.validate()
-        if oprot._fast_encode is not None and self.thrift_spec is not None:
-            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
-            return
-        oprot.writeStructBegin('WithdrawnQuery')
-        if self.instanceIds is not None:
-            oprot.writeFieldBegin('instanceIds', TType.LIST, 1)
-            oprot.writeListBegin(TType.STRING, len(self.instanceIds))
-            for iter357 in self.instanceIds:
-                oprot.writeString(iter357.encode('utf-8') if sys.version_info[0] == 2 else iter357)
-            oprot.writeListEnd()
-            oprot.writeFieldEnd()
-        if self.context is not None:
-            oprot.writeFieldBegin('context', TType.STRUCT, 10)
-            self.context.write(oprot)
-            oprot.writeFieldEnd()
-        if self.ignoreChecks is not None:
-            oprot.writeFieldBegin('ignoreChecks', TType.BOOL, 11)
-            oprot.writeBool(self.ignoreChecks)
-            oprot.writeFieldEnd()
-        oprot.writeFieldStop()
-        oprot.writeStructEnd()
-
-    def validate(self):
-        if self.instanceIds is None:
-            raise TProtocolException(message='Required field instanceIds is unset!')
-        return
-
-    def __repr__(self):
-        L = ['%s=%r' % (key, value)
-             for key, value in self.__dict__.items()]
-        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
-
-    def __eq__(self, other):
-        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
-
-    def __ne__(self, other):
-        return not (self == other)
-
-
 class CatalogQuery(object):
     """
     Reads all entries in pages, then follows changes. A client uses it to keep a local copy for inference.
@@ -7736,20 +7676,20 @@ class CatalogPage(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.added = []
-                    (_etype361, _size358) = iprot.readListBegin()
-                    for _i362 in range(_size358):
-                        _elem363 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.added.append(_elem363)
+                    (_etype354, _size351) = iprot.readListBegin()
+                    for _i355 in range(_size351):
+                        _elem356 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.added.append(_elem356)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.removed = []
-                    (_etype367, _size364) = iprot.readListBegin()
-                    for _i368 in range(_size364):
-                        _elem369 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.removed.append(_elem369)
+                    (_etype360, _size357) = iprot.readListBegin()
+                    for _i361 in range(_size357):
+                        _elem362 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.removed.append(_elem362)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7781,10 +7721,10 @@ class CatalogPage(object):
             elif fid == 8:
                 if ftype == TType.LIST:
                     self.buckets = []
-                    (_etype373, _size370) = iprot.readListBegin()
-                    for _i374 in range(_size370):
-                        _elem375 = iprot.readI32()
-                        self.buckets.append(_elem375)
+                    (_etype366, _size363) = iprot.readListBegin()
+                    for _i367 in range(_size363):
+                        _elem368 = iprot.readI32()
+                        self.buckets.append(_elem368)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7802,15 +7742,15 @@ class CatalogPage(object):
         if self.added is not None:
             oprot.writeFieldBegin('added', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.added))
-            for iter376 in self.added:
-                oprot.writeString(iter376.encode('utf-8') if sys.version_info[0] == 2 else iter376)
+            for iter369 in self.added:
+                oprot.writeString(iter369.encode('utf-8') if sys.version_info[0] == 2 else iter369)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.removed is not None:
             oprot.writeFieldBegin('removed', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.removed))
-            for iter377 in self.removed:
-                oprot.writeString(iter377.encode('utf-8') if sys.version_info[0] == 2 else iter377)
+            for iter370 in self.removed:
+                oprot.writeString(iter370.encode('utf-8') if sys.version_info[0] == 2 else iter370)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.token is not None:
@@ -7836,8 +7776,8 @@ class CatalogPage(object):
         if self.buckets is not None:
             oprot.writeFieldBegin('buckets', TType.LIST, 8)
             oprot.writeListBegin(TType.I32, len(self.buckets))
-            for iter378 in self.buckets:
-                oprot.writeI32(iter378)
+            for iter371 in self.buckets:
+                oprot.writeI32(iter371)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -7896,10 +7836,10 @@ class WatchTarget(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.serviceTags = []
-                    (_etype382, _size379) = iprot.readListBegin()
-                    for _i383 in range(_size379):
-                        _elem384 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.serviceTags.append(_elem384)
+                    (_etype375, _size372) = iprot.readListBegin()
+                    for _i376 in range(_size372):
+                        _elem377 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.serviceTags.append(_elem377)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7929,8 +7869,8 @@ class WatchTarget(object):
         if self.serviceTags is not None:
             oprot.writeFieldBegin('serviceTags', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.serviceTags))
-            for iter385 in self.serviceTags:
-                oprot.writeString(iter385.encode('utf-8') if sys.version_info[0] == 2 else iter385)
+            for iter378 in self.serviceTags:
+                oprot.writeString(iter378.encode('utf-8') if sys.version_info[0] == 2 else iter378)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.semantic is not None:
@@ -7945,6 +7885,158 @@ class WatchTarget(object):
         oprot.writeStructEnd()
 
     def validate(self):
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
+class WithdrawnQuery(object):
+    """
+    Attributes:
+     - instanceIds: At most 1000.
+     - context
+     - ignoreChecks: Whether to leave out the instances that only fail a health check. With either value, a limited token learns of every id that has left
+    or has given up its visible tags, and may ask about the fallbacks of its namespace. Nodes before 0.8.0 ignore this field.
+     - refused: An instance that has refused a connection. With this field, the result is its id if another service has registered at its
+    address since and its own lease has not been renewed, and is empty otherwise. Leave `instanceIds` empty, because nodes before
+    0.9.0 ignore this field.
+     - refusedMillisAgo: The time since the first refusal.
+     - target: Adds the instances that this target would not match even if they were available. An instance whose lease has recently
+    expired is judged by its last registration. Nodes before 0.9.0 ignore this field.
+     - listedUnder: By id, a tag under which the caller saw the instance. An instance without a visible record is added if that tag is no longer visible.
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, instanceIds = None, context = None, ignoreChecks = None, refused = None, refusedMillisAgo = None, target = None, listedUnder = None,):
+        self.instanceIds = instanceIds
+        self.context = context
+        self.ignoreChecks = ignoreChecks
+        self.refused = refused
+        self.refusedMillisAgo = refusedMillisAgo
+        self.target = target
+        self.listedUnder = listedUnder
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.LIST:
+                    self.instanceIds = []
+                    (_etype382, _size379) = iprot.readListBegin()
+                    for _i383 in range(_size379):
+                        _elem384 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.instanceIds.append(_elem384)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 10:
+                if ftype == TType.STRUCT:
+                    self.context = CallContext()
+                    self.context.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 11:
+                if ftype == TType.BOOL:
+                    self.ignoreChecks = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 12:
+                if ftype == TType.STRUCT:
+                    self.refused = Instance()
+                    self.refused.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 13:
+                if ftype == TType.I64:
+                    self.refusedMillisAgo = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 14:
+                if ftype == TType.STRUCT:
+                    self.target = WatchTarget()
+                    self.target.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 15:
+                if ftype == TType.MAP:
+                    self.listedUnder = {}
+                    (_ktype386, _vtype387, _size385) = iprot.readMapBegin()
+                    for _i389 in range(_size385):
+                        _key390 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        _val391 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.listedUnder[_key390] = _val391
+                    iprot.readMapEnd()
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('WithdrawnQuery')
+        if self.instanceIds is not None:
+            oprot.writeFieldBegin('instanceIds', TType.LIST, 1)
+            oprot.writeListBegin(TType.STRING, len(self.instanceIds))
+            for iter392 in self.instanceIds:
+                oprot.writeString(iter392.encode('utf-8') if sys.version_info[0] == 2 else iter392)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.context is not None:
+            oprot.writeFieldBegin('context', TType.STRUCT, 10)
+            self.context.write(oprot)
+            oprot.writeFieldEnd()
+        if self.ignoreChecks is not None:
+            oprot.writeFieldBegin('ignoreChecks', TType.BOOL, 11)
+            oprot.writeBool(self.ignoreChecks)
+            oprot.writeFieldEnd()
+        if self.refused is not None:
+            oprot.writeFieldBegin('refused', TType.STRUCT, 12)
+            self.refused.write(oprot)
+            oprot.writeFieldEnd()
+        if self.refusedMillisAgo is not None:
+            oprot.writeFieldBegin('refusedMillisAgo', TType.I64, 13)
+            oprot.writeI64(self.refusedMillisAgo)
+            oprot.writeFieldEnd()
+        if self.target is not None:
+            oprot.writeFieldBegin('target', TType.STRUCT, 14)
+            self.target.write(oprot)
+            oprot.writeFieldEnd()
+        if self.listedUnder is not None:
+            oprot.writeFieldBegin('listedUnder', TType.MAP, 15)
+            oprot.writeMapBegin(TType.STRING, TType.STRING, len(self.listedUnder))
+            for kiter393, viter394 in self.listedUnder.items():
+                oprot.writeString(kiter393.encode('utf-8') if sys.version_info[0] == 2 else kiter393)
+                oprot.writeString(viter394.encode('utf-8') if sys.version_info[0] == 2 else viter394)
+            oprot.writeMapEnd()
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.instanceIds is None:
+            raise TProtocolException(message='Required field instanceIds is unset!')
         return
 
     def __repr__(self):
@@ -8189,21 +8281,21 @@ class WatchDelta(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.ranges = []
-                    (_etype389, _size386) = iprot.readListBegin()
-                    for _i390 in range(_size386):
-                        _elem391 = RowRange()
-                        _elem391.read(iprot)
-                        self.ranges.append(_elem391)
+                    (_etype398, _size395) = iprot.readListBegin()
+                    for _i399 in range(_size395):
+                        _elem400 = RowRange()
+                        _elem400.read(iprot)
+                        self.ranges.append(_elem400)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.removed = []
-                    (_etype395, _size392) = iprot.readListBegin()
-                    for _i396 in range(_size392):
-                        _elem397 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.removed.append(_elem397)
+                    (_etype404, _size401) = iprot.readListBegin()
+                    for _i405 in range(_size401):
+                        _elem406 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.removed.append(_elem406)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8229,15 +8321,15 @@ class WatchDelta(object):
         if self.ranges is not None:
             oprot.writeFieldBegin('ranges', TType.LIST, 3)
             oprot.writeListBegin(TType.STRUCT, len(self.ranges))
-            for iter398 in self.ranges:
-                iter398.write(oprot)
+            for iter407 in self.ranges:
+                iter407.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.removed is not None:
             oprot.writeFieldBegin('removed', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.removed))
-            for iter399 in self.removed:
-                oprot.writeString(iter399.encode('utf-8') if sys.version_info[0] == 2 else iter399)
+            for iter408 in self.removed:
+                oprot.writeString(iter408.encode('utf-8') if sys.version_info[0] == 2 else iter408)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8546,18 +8638,21 @@ class PutOntologyQuery(object):
      - mediaType: An RDF type such as `text/turtle`, or `application/octet-stream`. The content decides if it shows another format.
      - dryRun: Report the effect without changing anything.
      - contentEncoding: `gzip`, or absent. The document may have up to 64 MiB after decompression.
+     - force: Apply the change even if a recent caller would lose its last host, or a term in use would disappear. Otherwise such a
+    change fails with InvalidArgument for this field.
      - context
 
     """
     thrift_spec = None
 
 
-    def __init__(self, iri = None, document = None, mediaType = None, dryRun = None, contentEncoding = None, context = None,):
+    def __init__(self, iri = None, document = None, mediaType = None, dryRun = None, contentEncoding = None, force = None, context = None,):
         self.iri = iri
         self.document = document
         self.mediaType = mediaType
         self.dryRun = dryRun
         self.contentEncoding = contentEncoding
+        self.force = force
         self.context = context
 
     def read(self, iprot):
@@ -8592,6 +8687,11 @@ class PutOntologyQuery(object):
             elif fid == 5:
                 if ftype == TType.STRING:
                     self.contentEncoding = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 6:
+                if ftype == TType.BOOL:
+                    self.force = iprot.readBool()
                 else:
                     iprot.skip(ftype)
             elif fid == 10:
@@ -8630,6 +8730,10 @@ class PutOntologyQuery(object):
         if self.contentEncoding is not None:
             oprot.writeFieldBegin('contentEncoding', TType.STRING, 5)
             oprot.writeString(self.contentEncoding.encode('utf-8') if sys.version_info[0] == 2 else self.contentEncoding)
+            oprot.writeFieldEnd()
+        if self.force is not None:
+            oprot.writeFieldBegin('force', TType.BOOL, 6)
+            oprot.writeBool(self.force)
             oprot.writeFieldEnd()
         if self.context is not None:
             oprot.writeFieldBegin('context', TType.STRUCT, 10)
@@ -8697,10 +8801,10 @@ class OntologyEffect(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.examples = []
-                    (_etype403, _size400) = iprot.readListBegin()
-                    for _i404 in range(_size400):
-                        _elem405 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.examples.append(_elem405)
+                    (_etype412, _size409) = iprot.readListBegin()
+                    for _i413 in range(_size409):
+                        _elem414 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.examples.append(_elem414)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8726,8 +8830,8 @@ class OntologyEffect(object):
         if self.examples is not None:
             oprot.writeFieldBegin('examples', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.examples))
-            for iter406 in self.examples:
-                oprot.writeString(iter406.encode('utf-8') if sys.version_info[0] == 2 else iter406)
+            for iter415 in self.examples:
+                oprot.writeString(iter415.encode('utf-8') if sys.version_info[0] == 2 else iter415)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8829,40 +8933,40 @@ class ImpactChange(object):
             elif fid == 6:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype410, _size407) = iprot.readListBegin()
-                    for _i411 in range(_size407):
-                        _elem412 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem412)
+                    (_etype419, _size416) = iprot.readListBegin()
+                    for _i420 in range(_size416):
+                        _elem421 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem421)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 7:
                 if ftype == TType.LIST:
                     self.tokens = []
-                    (_etype416, _size413) = iprot.readListBegin()
-                    for _i417 in range(_size413):
-                        _elem418 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tokens.append(_elem418)
+                    (_etype425, _size422) = iprot.readListBegin()
+                    for _i426 in range(_size422):
+                        _elem427 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tokens.append(_elem427)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 8:
                 if ftype == TType.LIST:
                     self.watches = []
-                    (_etype422, _size419) = iprot.readListBegin()
-                    for _i423 in range(_size419):
-                        _elem424 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.watches.append(_elem424)
+                    (_etype431, _size428) = iprot.readListBegin()
+                    for _i432 in range(_size428):
+                        _elem433 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.watches.append(_elem433)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.callers = []
-                    (_etype428, _size425) = iprot.readListBegin()
-                    for _i429 in range(_size425):
-                        _elem430 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.callers.append(_elem430)
+                    (_etype437, _size434) = iprot.readListBegin()
+                    for _i438 in range(_size434):
+                        _elem439 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.callers.append(_elem439)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8920,29 +9024,29 @@ class ImpactChange(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 6)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter431 in self.services:
-                oprot.writeString(iter431.encode('utf-8') if sys.version_info[0] == 2 else iter431)
+            for iter440 in self.services:
+                oprot.writeString(iter440.encode('utf-8') if sys.version_info[0] == 2 else iter440)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tokens is not None:
             oprot.writeFieldBegin('tokens', TType.LIST, 7)
             oprot.writeListBegin(TType.STRING, len(self.tokens))
-            for iter432 in self.tokens:
-                oprot.writeString(iter432.encode('utf-8') if sys.version_info[0] == 2 else iter432)
+            for iter441 in self.tokens:
+                oprot.writeString(iter441.encode('utf-8') if sys.version_info[0] == 2 else iter441)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.watches is not None:
             oprot.writeFieldBegin('watches', TType.LIST, 8)
             oprot.writeListBegin(TType.STRING, len(self.watches))
-            for iter433 in self.watches:
-                oprot.writeString(iter433.encode('utf-8') if sys.version_info[0] == 2 else iter433)
+            for iter442 in self.watches:
+                oprot.writeString(iter442.encode('utf-8') if sys.version_info[0] == 2 else iter442)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.callers is not None:
             oprot.writeFieldBegin('callers', TType.LIST, 9)
             oprot.writeListBegin(TType.STRING, len(self.callers))
-            for iter434 in self.callers:
-                oprot.writeString(iter434.encode('utf-8') if sys.version_info[0] == 2 else iter434)
+            for iter443 in self.callers:
+                oprot.writeString(iter443.encode('utf-8') if sys.version_info[0] == 2 else iter443)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -9032,11 +9136,11 @@ class OntologyImpact(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.changes = []
-                    (_etype438, _size435) = iprot.readListBegin()
-                    for _i439 in range(_size435):
-                        _elem440 = ImpactChange()
-                        _elem440.read(iprot)
-                        self.changes.append(_elem440)
+                    (_etype447, _size444) = iprot.readListBegin()
+                    for _i448 in range(_size444):
+                        _elem449 = ImpactChange()
+                        _elem449.read(iprot)
+                        self.changes.append(_elem449)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9053,10 +9157,10 @@ class OntologyImpact(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.incomplete = []
-                    (_etype444, _size441) = iprot.readListBegin()
-                    for _i445 in range(_size441):
-                        _elem446 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.incomplete.append(_elem446)
+                    (_etype453, _size450) = iprot.readListBegin()
+                    for _i454 in range(_size450):
+                        _elem455 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.incomplete.append(_elem455)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9078,8 +9182,8 @@ class OntologyImpact(object):
         if self.changes is not None:
             oprot.writeFieldBegin('changes', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.changes))
-            for iter447 in self.changes:
-                iter447.write(oprot)
+            for iter456 in self.changes:
+                iter456.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -9093,8 +9197,8 @@ class OntologyImpact(object):
         if self.incomplete is not None:
             oprot.writeFieldBegin('incomplete', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.incomplete))
-            for iter448 in self.incomplete:
-                oprot.writeString(iter448.encode('utf-8') if sys.version_info[0] == 2 else iter448)
+            for iter457 in self.incomplete:
+                oprot.writeString(iter457.encode('utf-8') if sys.version_info[0] == 2 else iter457)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9165,10 +9269,10 @@ class OntologyReceipt(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.warnings = []
-                    (_etype452, _size449) = iprot.readListBegin()
-                    for _i453 in range(_size449):
-                        _elem454 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.warnings.append(_elem454)
+                    (_etype461, _size458) = iprot.readListBegin()
+                    for _i462 in range(_size458):
+                        _elem463 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.warnings.append(_elem463)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9212,8 +9316,8 @@ class OntologyReceipt(object):
         if self.warnings is not None:
             oprot.writeFieldBegin('warnings', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.warnings))
-            for iter455 in self.warnings:
-                oprot.writeString(iter455.encode('utf-8') if sys.version_info[0] == 2 else iter455)
+            for iter464 in self.warnings:
+                oprot.writeString(iter464.encode('utf-8') if sys.version_info[0] == 2 else iter464)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.effect is not None:
@@ -9270,12 +9374,13 @@ class ChangeOntologyQuery(object):
      - context
      - ignoreCallers: The callers whose lookups and watches do not count. At most 1000.
      - allowIncomplete: Accept gaps in the record of callers.
+     - force: As in `PutOntologyQuery`. It does not override `ifSafe`.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, iri = None, document = None, mediaType = None, dryRun = None, contentEncoding = None, remove = None, ifSafe = None, callersSinceMillis = None, context = None, ignoreCallers = None, allowIncomplete = None,):
+    def __init__(self, iri = None, document = None, mediaType = None, dryRun = None, contentEncoding = None, remove = None, ifSafe = None, callersSinceMillis = None, context = None, ignoreCallers = None, allowIncomplete = None, force = None,):
         self.iri = iri
         self.document = document
         self.mediaType = mediaType
@@ -9287,6 +9392,7 @@ class ChangeOntologyQuery(object):
         self.context = context
         self.ignoreCallers = ignoreCallers
         self.allowIncomplete = allowIncomplete
+        self.force = force
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -9346,16 +9452,21 @@ class ChangeOntologyQuery(object):
             elif fid == 11:
                 if ftype == TType.LIST:
                     self.ignoreCallers = []
-                    (_etype459, _size456) = iprot.readListBegin()
-                    for _i460 in range(_size456):
-                        _elem461 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.ignoreCallers.append(_elem461)
+                    (_etype468, _size465) = iprot.readListBegin()
+                    for _i469 in range(_size465):
+                        _elem470 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.ignoreCallers.append(_elem470)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 12:
                 if ftype == TType.BOOL:
                     self.allowIncomplete = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 13:
+                if ftype == TType.BOOL:
+                    self.force = iprot.readBool()
                 else:
                     iprot.skip(ftype)
             else:
@@ -9408,13 +9519,17 @@ class ChangeOntologyQuery(object):
         if self.ignoreCallers is not None:
             oprot.writeFieldBegin('ignoreCallers', TType.LIST, 11)
             oprot.writeListBegin(TType.STRING, len(self.ignoreCallers))
-            for iter462 in self.ignoreCallers:
-                oprot.writeString(iter462.encode('utf-8') if sys.version_info[0] == 2 else iter462)
+            for iter471 in self.ignoreCallers:
+                oprot.writeString(iter471.encode('utf-8') if sys.version_info[0] == 2 else iter471)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.allowIncomplete is not None:
             oprot.writeFieldBegin('allowIncomplete', TType.BOOL, 12)
             oprot.writeBool(self.allowIncomplete)
+            oprot.writeFieldEnd()
+        if self.force is not None:
+            oprot.writeFieldBegin('force', TType.BOOL, 13)
+            oprot.writeBool(self.force)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -9441,15 +9556,17 @@ class OntologyQuery(object):
     Attributes:
      - iri
      - acceptEncoding: For getOntology: `gzip` if the caller accepts it. Required for a document that exceeds a frame uncompressed.
+     - force: For removeOntology: as in `PutOntologyQuery`, but the refusal is an Overloaded with the signal STOP.
      - context
 
     """
     thrift_spec = None
 
 
-    def __init__(self, iri = None, acceptEncoding = None, context = None,):
+    def __init__(self, iri = None, acceptEncoding = None, force = None, context = None,):
         self.iri = iri
         self.acceptEncoding = acceptEncoding
+        self.force = force
         self.context = context
 
     def read(self, iprot):
@@ -9469,6 +9586,11 @@ class OntologyQuery(object):
             elif fid == 2:
                 if ftype == TType.STRING:
                     self.acceptEncoding = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.BOOL:
+                    self.force = iprot.readBool()
                 else:
                     iprot.skip(ftype)
             elif fid == 10:
@@ -9495,6 +9617,10 @@ class OntologyQuery(object):
         if self.acceptEncoding is not None:
             oprot.writeFieldBegin('acceptEncoding', TType.STRING, 2)
             oprot.writeString(self.acceptEncoding.encode('utf-8') if sys.version_info[0] == 2 else self.acceptEncoding)
+            oprot.writeFieldEnd()
+        if self.force is not None:
+            oprot.writeFieldBegin('force', TType.BOOL, 3)
+            oprot.writeBool(self.force)
             oprot.writeFieldEnd()
         if self.context is not None:
             oprot.writeFieldBegin('context', TType.STRUCT, 10)
@@ -9692,10 +9818,10 @@ class FormerName(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype466, _size463) = iprot.readListBegin()
-                    for _i467 in range(_size463):
-                        _elem468 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem468)
+                    (_etype475, _size472) = iprot.readListBegin()
+                    for _i476 in range(_size472):
+                        _elem477 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem477)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9717,8 +9843,8 @@ class FormerName(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter469 in self.services:
-                oprot.writeString(iter469.encode('utf-8') if sys.version_info[0] == 2 else iter469)
+            for iter478 in self.services:
+                oprot.writeString(iter478.encode('utf-8') if sys.version_info[0] == 2 else iter478)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9793,30 +9919,30 @@ class ConceptSummary(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.synonyms = []
-                    (_etype473, _size470) = iprot.readListBegin()
-                    for _i474 in range(_size470):
-                        _elem475 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.synonyms.append(_elem475)
+                    (_etype482, _size479) = iprot.readListBegin()
+                    for _i483 in range(_size479):
+                        _elem484 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.synonyms.append(_elem484)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.parents = []
-                    (_etype479, _size476) = iprot.readListBegin()
-                    for _i480 in range(_size476):
-                        _elem481 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.parents.append(_elem481)
+                    (_etype488, _size485) = iprot.readListBegin()
+                    for _i489 in range(_size485):
+                        _elem490 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.parents.append(_elem490)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.children = []
-                    (_etype485, _size482) = iprot.readListBegin()
-                    for _i486 in range(_size482):
-                        _elem487 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.children.append(_elem487)
+                    (_etype494, _size491) = iprot.readListBegin()
+                    for _i495 in range(_size491):
+                        _elem496 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.children.append(_elem496)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9838,11 +9964,11 @@ class ConceptSummary(object):
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.was = []
-                    (_etype491, _size488) = iprot.readListBegin()
-                    for _i492 in range(_size488):
-                        _elem493 = FormerName()
-                        _elem493.read(iprot)
-                        self.was.append(_elem493)
+                    (_etype500, _size497) = iprot.readListBegin()
+                    for _i501 in range(_size497):
+                        _elem502 = FormerName()
+                        _elem502.read(iprot)
+                        self.was.append(_elem502)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9868,22 +9994,22 @@ class ConceptSummary(object):
         if self.synonyms is not None:
             oprot.writeFieldBegin('synonyms', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.synonyms))
-            for iter494 in self.synonyms:
-                oprot.writeString(iter494.encode('utf-8') if sys.version_info[0] == 2 else iter494)
+            for iter503 in self.synonyms:
+                oprot.writeString(iter503.encode('utf-8') if sys.version_info[0] == 2 else iter503)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.parents is not None:
             oprot.writeFieldBegin('parents', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.parents))
-            for iter495 in self.parents:
-                oprot.writeString(iter495.encode('utf-8') if sys.version_info[0] == 2 else iter495)
+            for iter504 in self.parents:
+                oprot.writeString(iter504.encode('utf-8') if sys.version_info[0] == 2 else iter504)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.children is not None:
             oprot.writeFieldBegin('children', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.children))
-            for iter496 in self.children:
-                oprot.writeString(iter496.encode('utf-8') if sys.version_info[0] == 2 else iter496)
+            for iter505 in self.children:
+                oprot.writeString(iter505.encode('utf-8') if sys.version_info[0] == 2 else iter505)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.childCount is not None:
@@ -9901,8 +10027,8 @@ class ConceptSummary(object):
         if self.was is not None:
             oprot.writeFieldBegin('was', TType.LIST, 9)
             oprot.writeListBegin(TType.STRUCT, len(self.was))
-            for iter497 in self.was:
-                iter497.write(oprot)
+            for iter506 in self.was:
+                iter506.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9965,11 +10091,11 @@ class ConceptList(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.concepts = []
-                    (_etype501, _size498) = iprot.readListBegin()
-                    for _i502 in range(_size498):
-                        _elem503 = ConceptSummary()
-                        _elem503.read(iprot)
-                        self.concepts.append(_elem503)
+                    (_etype510, _size507) = iprot.readListBegin()
+                    for _i511 in range(_size507):
+                        _elem512 = ConceptSummary()
+                        _elem512.read(iprot)
+                        self.concepts.append(_elem512)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10002,8 +10128,8 @@ class ConceptList(object):
         if self.concepts is not None:
             oprot.writeFieldBegin('concepts', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.concepts))
-            for iter504 in self.concepts:
-                iter504.write(oprot)
+            for iter513 in self.concepts:
+                iter513.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.total is not None:
@@ -10171,40 +10297,40 @@ class TokenLimits(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.names = []
-                    (_etype508, _size505) = iprot.readListBegin()
-                    for _i509 in range(_size505):
-                        _elem510 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.names.append(_elem510)
+                    (_etype517, _size514) = iprot.readListBegin()
+                    for _i518 in range(_size514):
+                        _elem519 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.names.append(_elem519)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.namePrefixes = []
-                    (_etype514, _size511) = iprot.readListBegin()
-                    for _i515 in range(_size511):
-                        _elem516 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.namePrefixes.append(_elem516)
+                    (_etype523, _size520) = iprot.readListBegin()
+                    for _i524 in range(_size520):
+                        _elem525 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.namePrefixes.append(_elem525)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.tagPrefixes = []
-                    (_etype520, _size517) = iprot.readListBegin()
-                    for _i521 in range(_size517):
-                        _elem522 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tagPrefixes.append(_elem522)
+                    (_etype529, _size526) = iprot.readListBegin()
+                    for _i530 in range(_size526):
+                        _elem531 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tagPrefixes.append(_elem531)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.concepts = []
-                    (_etype526, _size523) = iprot.readListBegin()
-                    for _i527 in range(_size523):
-                        _elem528 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.concepts.append(_elem528)
+                    (_etype535, _size532) = iprot.readListBegin()
+                    for _i536 in range(_size532):
+                        _elem537 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.concepts.append(_elem537)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10222,29 +10348,29 @@ class TokenLimits(object):
         if self.names is not None:
             oprot.writeFieldBegin('names', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.names))
-            for iter529 in self.names:
-                oprot.writeString(iter529.encode('utf-8') if sys.version_info[0] == 2 else iter529)
+            for iter538 in self.names:
+                oprot.writeString(iter538.encode('utf-8') if sys.version_info[0] == 2 else iter538)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.namePrefixes is not None:
             oprot.writeFieldBegin('namePrefixes', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.namePrefixes))
-            for iter530 in self.namePrefixes:
-                oprot.writeString(iter530.encode('utf-8') if sys.version_info[0] == 2 else iter530)
+            for iter539 in self.namePrefixes:
+                oprot.writeString(iter539.encode('utf-8') if sys.version_info[0] == 2 else iter539)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tagPrefixes is not None:
             oprot.writeFieldBegin('tagPrefixes', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.tagPrefixes))
-            for iter531 in self.tagPrefixes:
-                oprot.writeString(iter531.encode('utf-8') if sys.version_info[0] == 2 else iter531)
+            for iter540 in self.tagPrefixes:
+                oprot.writeString(iter540.encode('utf-8') if sys.version_info[0] == 2 else iter540)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.concepts is not None:
             oprot.writeFieldBegin('concepts', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.concepts))
-            for iter532 in self.concepts:
-                oprot.writeString(iter532.encode('utf-8') if sys.version_info[0] == 2 else iter532)
+            for iter541 in self.concepts:
+                oprot.writeString(iter541.encode('utf-8') if sys.version_info[0] == 2 else iter541)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -10297,10 +10423,10 @@ class TokenRule(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype536, _size533) = iprot.readListBegin()
-                    for _i537 in range(_size533):
-                        _elem538 = iprot.readI32()
-                        self.scopes.append(_elem538)
+                    (_etype545, _size542) = iprot.readListBegin()
+                    for _i546 in range(_size542):
+                        _elem547 = iprot.readI32()
+                        self.scopes.append(_elem547)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10313,20 +10439,20 @@ class TokenRule(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.namespaces = []
-                    (_etype542, _size539) = iprot.readListBegin()
-                    for _i543 in range(_size539):
-                        _elem544 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.namespaces.append(_elem544)
+                    (_etype551, _size548) = iprot.readListBegin()
+                    for _i552 in range(_size548):
+                        _elem553 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.namespaces.append(_elem553)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.tags = []
-                    (_etype548, _size545) = iprot.readListBegin()
-                    for _i549 in range(_size545):
-                        _elem550 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tags.append(_elem550)
+                    (_etype557, _size554) = iprot.readListBegin()
+                    for _i558 in range(_size554):
+                        _elem559 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tags.append(_elem559)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10344,8 +10470,8 @@ class TokenRule(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 1)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter551 in self.scopes:
-                oprot.writeI32(iter551)
+            for iter560 in self.scopes:
+                oprot.writeI32(iter560)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -10355,15 +10481,15 @@ class TokenRule(object):
         if self.namespaces is not None:
             oprot.writeFieldBegin('namespaces', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.namespaces))
-            for iter552 in self.namespaces:
-                oprot.writeString(iter552.encode('utf-8') if sys.version_info[0] == 2 else iter552)
+            for iter561 in self.namespaces:
+                oprot.writeString(iter561.encode('utf-8') if sys.version_info[0] == 2 else iter561)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tags is not None:
             oprot.writeFieldBegin('tags', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.tags))
-            for iter553 in self.tags:
-                oprot.writeString(iter553.encode('utf-8') if sys.version_info[0] == 2 else iter553)
+            for iter562 in self.tags:
+                oprot.writeString(iter562.encode('utf-8') if sys.version_info[0] == 2 else iter562)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -10420,10 +10546,10 @@ class TokenQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype557, _size554) = iprot.readListBegin()
-                    for _i558 in range(_size554):
-                        _elem559 = iprot.readI32()
-                        self.scopes.append(_elem559)
+                    (_etype566, _size563) = iprot.readListBegin()
+                    for _i567 in range(_size563):
+                        _elem568 = iprot.readI32()
+                        self.scopes.append(_elem568)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10446,11 +10572,11 @@ class TokenQuery(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.rules = []
-                    (_etype563, _size560) = iprot.readListBegin()
-                    for _i564 in range(_size560):
-                        _elem565 = TokenRule()
-                        _elem565.read(iprot)
-                        self.rules.append(_elem565)
+                    (_etype572, _size569) = iprot.readListBegin()
+                    for _i573 in range(_size569):
+                        _elem574 = TokenRule()
+                        _elem574.read(iprot)
+                        self.rules.append(_elem574)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10474,8 +10600,8 @@ class TokenQuery(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 1)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter566 in self.scopes:
-                oprot.writeI32(iter566)
+            for iter575 in self.scopes:
+                oprot.writeI32(iter575)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -10493,8 +10619,8 @@ class TokenQuery(object):
         if self.rules is not None:
             oprot.writeFieldBegin('rules', TType.LIST, 5)
             oprot.writeListBegin(TType.STRUCT, len(self.rules))
-            for iter567 in self.rules:
-                iter567.write(oprot)
+            for iter576 in self.rules:
+                iter576.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -10571,10 +10697,10 @@ class TokenInfo(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype571, _size568) = iprot.readListBegin()
-                    for _i572 in range(_size568):
-                        _elem573 = iprot.readI32()
-                        self.scopes.append(_elem573)
+                    (_etype580, _size577) = iprot.readListBegin()
+                    for _i581 in range(_size577):
+                        _elem582 = iprot.readI32()
+                        self.scopes.append(_elem582)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10612,11 +10738,11 @@ class TokenInfo(object):
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.rules = []
-                    (_etype577, _size574) = iprot.readListBegin()
-                    for _i578 in range(_size574):
-                        _elem579 = TokenRule()
-                        _elem579.read(iprot)
-                        self.rules.append(_elem579)
+                    (_etype586, _size583) = iprot.readListBegin()
+                    for _i587 in range(_size583):
+                        _elem588 = TokenRule()
+                        _elem588.read(iprot)
+                        self.rules.append(_elem588)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10648,8 +10774,8 @@ class TokenInfo(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 2)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter580 in self.scopes:
-                oprot.writeI32(iter580)
+            for iter589 in self.scopes:
+                oprot.writeI32(iter589)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -10679,8 +10805,8 @@ class TokenInfo(object):
         if self.rules is not None:
             oprot.writeFieldBegin('rules', TType.LIST, 9)
             oprot.writeListBegin(TType.STRUCT, len(self.rules))
-            for iter581 in self.rules:
-                iter581.write(oprot)
+            for iter590 in self.rules:
+                iter590.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.lastUsedMillis is not None:
@@ -10758,10 +10884,10 @@ class NewToken(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.warnings = []
-                    (_etype585, _size582) = iprot.readListBegin()
-                    for _i586 in range(_size582):
-                        _elem587 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.warnings.append(_elem587)
+                    (_etype594, _size591) = iprot.readListBegin()
+                    for _i595 in range(_size591):
+                        _elem596 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.warnings.append(_elem596)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10787,8 +10913,8 @@ class NewToken(object):
         if self.warnings is not None:
             oprot.writeFieldBegin('warnings', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.warnings))
-            for iter588 in self.warnings:
-                oprot.writeString(iter588.encode('utf-8') if sys.version_info[0] == 2 else iter588)
+            for iter597 in self.warnings:
+                oprot.writeString(iter597.encode('utf-8') if sys.version_info[0] == 2 else iter597)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -10921,10 +11047,10 @@ class NamespaceDefinition(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.fallback = []
-                    (_etype592, _size589) = iprot.readListBegin()
-                    for _i593 in range(_size589):
-                        _elem594 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.fallback.append(_elem594)
+                    (_etype601, _size598) = iprot.readListBegin()
+                    for _i602 in range(_size598):
+                        _elem603 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.fallback.append(_elem603)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10951,8 +11077,8 @@ class NamespaceDefinition(object):
         if self.fallback is not None:
             oprot.writeFieldBegin('fallback', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.fallback))
-            for iter595 in self.fallback:
-                oprot.writeString(iter595.encode('utf-8') if sys.version_info[0] == 2 else iter595)
+            for iter604 in self.fallback:
+                oprot.writeString(iter604.encode('utf-8') if sys.version_info[0] == 2 else iter604)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.instancesMax is not None:
@@ -11223,15 +11349,17 @@ class PageQuery(object):
     Attributes:
      - cursor: The `nextCursor` of the previous page.
      - withGenerations: For listPersistent: also return each registration's current `generation`.
+     - withCleared: For exportAdminState: also return the status UP for each instance whose status or weight override was cleared.
      - context
 
     """
     thrift_spec = None
 
 
-    def __init__(self, cursor = None, withGenerations = None, context = None,):
+    def __init__(self, cursor = None, withGenerations = None, withCleared = None, context = None,):
         self.cursor = cursor
         self.withGenerations = withGenerations
+        self.withCleared = withCleared
         self.context = context
 
     def read(self, iprot):
@@ -11251,6 +11379,11 @@ class PageQuery(object):
             elif fid == 2:
                 if ftype == TType.BOOL:
                     self.withGenerations = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.BOOL:
+                    self.withCleared = iprot.readBool()
                 else:
                     iprot.skip(ftype)
             elif fid == 10:
@@ -11277,6 +11410,10 @@ class PageQuery(object):
         if self.withGenerations is not None:
             oprot.writeFieldBegin('withGenerations', TType.BOOL, 2)
             oprot.writeBool(self.withGenerations)
+            oprot.writeFieldEnd()
+        if self.withCleared is not None:
+            oprot.writeFieldBegin('withCleared', TType.BOOL, 3)
+            oprot.writeBool(self.withCleared)
             oprot.writeFieldEnd()
         if self.context is not None:
             oprot.writeFieldBegin('context', TType.STRUCT, 10)
@@ -11326,11 +11463,11 @@ class PersistentListing(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.registrations = []
-                    (_etype599, _size596) = iprot.readListBegin()
-                    for _i600 in range(_size596):
-                        _elem601 = RegisterQuery()
-                        _elem601.read(iprot)
-                        self.registrations.append(_elem601)
+                    (_etype608, _size605) = iprot.readListBegin()
+                    for _i609 in range(_size605):
+                        _elem610 = RegisterQuery()
+                        _elem610.read(iprot)
+                        self.registrations.append(_elem610)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -11353,8 +11490,8 @@ class PersistentListing(object):
         if self.registrations is not None:
             oprot.writeFieldBegin('registrations', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.registrations))
-            for iter602 in self.registrations:
-                iter602.write(oprot)
+            for iter611 in self.registrations:
+                iter611.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -11415,21 +11552,21 @@ class AdminState(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.tokens = []
-                    (_etype606, _size603) = iprot.readListBegin()
-                    for _i607 in range(_size603):
-                        _elem608 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tokens.append(_elem608)
+                    (_etype615, _size612) = iprot.readListBegin()
+                    for _i616 in range(_size612):
+                        _elem617 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tokens.append(_elem617)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.overrides = []
-                    (_etype612, _size609) = iprot.readListBegin()
-                    for _i613 in range(_size609):
-                        _elem614 = StatusQuery()
-                        _elem614.read(iprot)
-                        self.overrides.append(_elem614)
+                    (_etype621, _size618) = iprot.readListBegin()
+                    for _i622 in range(_size618):
+                        _elem623 = StatusQuery()
+                        _elem623.read(iprot)
+                        self.overrides.append(_elem623)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -11441,22 +11578,22 @@ class AdminState(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.weights = []
-                    (_etype618, _size615) = iprot.readListBegin()
-                    for _i619 in range(_size615):
-                        _elem620 = WeightQuery()
-                        _elem620.read(iprot)
-                        self.weights.append(_elem620)
+                    (_etype627, _size624) = iprot.readListBegin()
+                    for _i628 in range(_size624):
+                        _elem629 = WeightQuery()
+                        _elem629.read(iprot)
+                        self.weights.append(_elem629)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 5:
                 if ftype == TType.MAP:
                     self.serviceNames = {}
-                    (_ktype622, _vtype623, _size621) = iprot.readMapBegin()
-                    for _i625 in range(_size621):
-                        _key626 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        _val627 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.serviceNames[_key626] = _val627
+                    (_ktype631, _vtype632, _size630) = iprot.readMapBegin()
+                    for _i634 in range(_size630):
+                        _key635 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        _val636 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.serviceNames[_key635] = _val636
                     iprot.readMapEnd()
                 else:
                     iprot.skip(ftype)
@@ -11474,15 +11611,15 @@ class AdminState(object):
         if self.tokens is not None:
             oprot.writeFieldBegin('tokens', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.tokens))
-            for iter628 in self.tokens:
-                oprot.writeString(iter628.encode('utf-8') if sys.version_info[0] == 2 else iter628)
+            for iter637 in self.tokens:
+                oprot.writeString(iter637.encode('utf-8') if sys.version_info[0] == 2 else iter637)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.overrides is not None:
             oprot.writeFieldBegin('overrides', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.overrides))
-            for iter629 in self.overrides:
-                iter629.write(oprot)
+            for iter638 in self.overrides:
+                iter638.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -11492,16 +11629,16 @@ class AdminState(object):
         if self.weights is not None:
             oprot.writeFieldBegin('weights', TType.LIST, 4)
             oprot.writeListBegin(TType.STRUCT, len(self.weights))
-            for iter630 in self.weights:
-                iter630.write(oprot)
+            for iter639 in self.weights:
+                iter639.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.serviceNames is not None:
             oprot.writeFieldBegin('serviceNames', TType.MAP, 5)
             oprot.writeMapBegin(TType.STRING, TType.STRING, len(self.serviceNames))
-            for kiter631, viter632 in self.serviceNames.items():
-                oprot.writeString(kiter631.encode('utf-8') if sys.version_info[0] == 2 else kiter631)
-                oprot.writeString(viter632.encode('utf-8') if sys.version_info[0] == 2 else viter632)
+            for kiter640, viter641 in self.serviceNames.items():
+                oprot.writeString(kiter640.encode('utf-8') if sys.version_info[0] == 2 else kiter640)
+                oprot.writeString(viter641.encode('utf-8') if sys.version_info[0] == 2 else viter641)
             oprot.writeMapEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -11777,10 +11914,10 @@ class NodeStatus(object):
             elif fid == 10:
                 if ftype == TType.LIST:
                     self.voters = []
-                    (_etype636, _size633) = iprot.readListBegin()
-                    for _i637 in range(_size633):
-                        _elem638 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.voters.append(_elem638)
+                    (_etype645, _size642) = iprot.readListBegin()
+                    for _i646 in range(_size642):
+                        _elem647 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.voters.append(_elem647)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -11854,8 +11991,8 @@ class NodeStatus(object):
         if self.voters is not None:
             oprot.writeFieldBegin('voters', TType.LIST, 10)
             oprot.writeListBegin(TType.STRING, len(self.voters))
-            for iter639 in self.voters:
-                oprot.writeString(iter639.encode('utf-8') if sys.version_info[0] == 2 else iter639)
+            for iter648 in self.voters:
+                oprot.writeString(iter648.encode('utf-8') if sys.version_info[0] == 2 else iter648)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.pingMillis is not None:
@@ -12023,6 +12160,7 @@ RegisterQuery.thrift_spec = (
     None,  # 9
     (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
     (11, TType.BOOL, 'newProcess', None, None, ),  # 11
+    (12, TType.BOOL, 'restored', None, None, ),  # 12
 )
 all_structs.append(ToTagsQuery)
 ToTagsQuery.thrift_spec = (
@@ -12346,7 +12484,7 @@ ListServicesQuery.thrift_spec = (
     (2, TType.STRING, 'sort', 'UTF8', None, ),  # 2
     (3, TType.I32, 'limit', None, None, ),  # 3
     (4, TType.STRING, 'cursor', 'UTF8', None, ),  # 4
-    None,  # 5
+    (5, TType.BOOL, 'ignoreIsolation', None, None, ),  # 5
     None,  # 6
     None,  # 7
     None,  # 8
@@ -12377,7 +12515,7 @@ ListInstancesQuery.thrift_spec = (
     (2, TType.I32, 'limit', None, None, ),  # 2
     (3, TType.STRING, 'cursor', 'UTF8', None, ),  # 3
     (4, TType.LIST, 'instanceIds', (TType.STRING, 'UTF8', False), None, ),  # 4
-    None,  # 5
+    (5, TType.BOOL, 'ignoreIsolation', None, None, ),  # 5
     None,  # 6
     None,  # 7
     None,  # 8
@@ -12546,21 +12684,6 @@ ChangeInstancesResult.thrift_spec = (
     (3, TType.I32, 'omitted', None, None, ),  # 3
     (4, TType.LIST, 'changedIds', (TType.STRING, 'UTF8', False), None, ),  # 4
 )
-all_structs.append(WithdrawnQuery)
-WithdrawnQuery.thrift_spec = (
-    None,  # 0
-    (1, TType.LIST, 'instanceIds', (TType.STRING, 'UTF8', False), None, ),  # 1
-    None,  # 2
-    None,  # 3
-    None,  # 4
-    None,  # 5
-    None,  # 6
-    None,  # 7
-    None,  # 8
-    None,  # 9
-    (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
-    (11, TType.BOOL, 'ignoreChecks', None, None, ),  # 11
-)
 all_structs.append(CatalogQuery)
 CatalogQuery.thrift_spec = (
     None,  # 0
@@ -12593,6 +12716,25 @@ WatchTarget.thrift_spec = (
     (1, TType.LIST, 'serviceTags', (TType.STRING, 'UTF8', False), None, ),  # 1
     (2, TType.STRUCT, 'semantic', [SemanticQuery, None], None, ),  # 2
     (3, TType.STRUCT, 'query', [InstanceQuery, None], None, ),  # 3
+)
+all_structs.append(WithdrawnQuery)
+WithdrawnQuery.thrift_spec = (
+    None,  # 0
+    (1, TType.LIST, 'instanceIds', (TType.STRING, 'UTF8', False), None, ),  # 1
+    None,  # 2
+    None,  # 3
+    None,  # 4
+    None,  # 5
+    None,  # 6
+    None,  # 7
+    None,  # 8
+    None,  # 9
+    (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
+    (11, TType.BOOL, 'ignoreChecks', None, None, ),  # 11
+    (12, TType.STRUCT, 'refused', [Instance, None], None, ),  # 12
+    (13, TType.I64, 'refusedMillisAgo', None, None, ),  # 13
+    (14, TType.STRUCT, 'target', [WatchTarget, None], None, ),  # 14
+    (15, TType.MAP, 'listedUnder', (TType.STRING, 'UTF8', TType.STRING, 'UTF8', False), None, ),  # 15
 )
 all_structs.append(WatchQuery)
 WatchQuery.thrift_spec = (
@@ -12652,7 +12794,7 @@ PutOntologyQuery.thrift_spec = (
     (3, TType.STRING, 'mediaType', 'UTF8', None, ),  # 3
     (4, TType.BOOL, 'dryRun', None, None, ),  # 4
     (5, TType.STRING, 'contentEncoding', 'UTF8', None, ),  # 5
-    None,  # 6
+    (6, TType.BOOL, 'force', None, None, ),  # 6
     None,  # 7
     None,  # 8
     None,  # 9
@@ -12716,13 +12858,14 @@ ChangeOntologyQuery.thrift_spec = (
     (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
     (11, TType.LIST, 'ignoreCallers', (TType.STRING, 'UTF8', False), None, ),  # 11
     (12, TType.BOOL, 'allowIncomplete', None, None, ),  # 12
+    (13, TType.BOOL, 'force', None, None, ),  # 13
 )
 all_structs.append(OntologyQuery)
 OntologyQuery.thrift_spec = (
     None,  # 0
     (1, TType.STRING, 'iri', 'UTF8', None, ),  # 1
     (2, TType.STRING, 'acceptEncoding', 'UTF8', None, ),  # 2
-    None,  # 3
+    (3, TType.BOOL, 'force', None, None, ),  # 3
     None,  # 4
     None,  # 5
     None,  # 6
@@ -12893,7 +13036,7 @@ PageQuery.thrift_spec = (
     None,  # 0
     (1, TType.STRING, 'cursor', 'UTF8', None, ),  # 1
     (2, TType.BOOL, 'withGenerations', None, None, ),  # 2
-    None,  # 3
+    (3, TType.BOOL, 'withCleared', None, None, ),  # 3
     None,  # 4
     None,  # 5
     None,  # 6

@@ -8,7 +8,6 @@ import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistrationListener;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
-import io.tagbahn.client.TokenSource;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.InstanceWatch;
 import io.tagbahn.model.HostPort;
@@ -16,7 +15,6 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.ServiceName;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,10 +27,7 @@ public final class Service {
 
     public static void main(String[] args) {
         Locality here = new Locality(Optional.empty(), Optional.ofNullable(System.getenv("ZONE")), Optional.empty());
-        RegistryClientConfig config = RegistryClientConfig.defaults()
-                .withRegistries(System.getenv("TAGBAHN_REGISTRY"))
-                .withNamespace(System.getenv("TAGBAHN_NAMESPACE"))
-                .withToken(TokenSource.file(Path.of(System.getenv("TAGBAHN_TOKEN_FILE"))))
+        RegistryClientConfig config = RegistryClientConfig.fromEnvironment()
                 .withNodes(NodesConfig.defaults().withHere(here))
                 .withLease(LeaseConfig.defaults()
                         .withDuration(Duration.ofSeconds(Long.parseLong(args[1])))

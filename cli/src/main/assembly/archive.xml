@@ -12,62 +12,34 @@
     <componentDescriptor>src/main/assembly/content.xml</componentDescriptor>
   </componentDescriptors>
   <fileSets>
-    <!-- The paths in the archive are released, so some differ from those of a checkout. cli/pom.xml adapts the links. -->
-    <fileSet>
-      <directory>${project.build.directory}/manual</directory>
-      <outputDirectory>.</outputDirectory>
-      <includes>
-        <include>**/*.md</include>
-      </includes>
-    </fileSet>
+    <!-- These files have the same paths as in a checkout, so that the manual's links and commands work in both. -->
     <fileSet>
       <directory>${project.basedir}/..</directory>
       <outputDirectory>.</outputDirectory>
       <includes>
+        <include>README.md</include>
+        <include>CONTRIBUTING.md</include>
+        <include>SECURITY.md</include>
         <include>docs/**</include>
+        <include>clients/node/README.md</include>
+        <include>clients/python/README.md</include>
         <include>examples</include>
         <include>examples/payments/**</include>
         <include>examples/shop/**</include>
         <include>examples/*.yaml</include>
-        <include>integrations/node/**</include>
-        <include>integrations/python/**</include>
+        <include>examples/grpc/src/main/**</include>
+        <include>examples/java/src/main/**</include>
+        <include>examples/spring-cloud/src/main/**</include>
+        <include>tests/conformance/**</include>
+        <include>tests/frameworks/*/src/**</include>
         <include>thrift/src/main/thrift/registry.thrift</include>
         <include>thrift/src/main/thrift/tagbahn.thrift</include>
       </includes>
       <excludes>
-        <exclude>docs/**/*.md</exclude>
         <exclude>examples/payments/target/**</exclude>
-        <exclude>integrations/*/README.md</exclude>
         <exclude>**/node_modules/**</exclude>
         <exclude>**/__pycache__/**</exclude>
-        <exclude>integrations/*/gen/**</exclude>
       </excludes>
-    </fileSet>
-    <fileSet>
-      <directory>${project.basedir}/../examples/java/src/main</directory>
-      <outputDirectory>integrations/plain-java/src/main</outputDirectory>
-    </fileSet>
-    <fileSet>
-      <directory>${project.basedir}/../examples/grpc/src/main</directory>
-      <outputDirectory>integrations/grpc-example/src/main</outputDirectory>
-    </fileSet>
-    <fileSet>
-      <directory>${project.basedir}/../examples/spring-cloud/src/main</directory>
-      <outputDirectory>integrations/spring-cloud-example/src/main</outputDirectory>
-    </fileSet>
-    <fileSet>
-      <directory>${project.basedir}/../tests/conformance</directory>
-      <outputDirectory>integrations/conformance</outputDirectory>
-      <excludes>
-        <exclude>**/__pycache__/**</exclude>
-      </excludes>
-    </fileSet>
-    <fileSet>
-      <directory>${project.basedir}/../tests/frameworks</directory>
-      <outputDirectory>integrations/applications</outputDirectory>
-      <includes>
-        <include>*/src/**</include>
-      </includes>
     </fileSet>
   </fileSets>
 </assembly>

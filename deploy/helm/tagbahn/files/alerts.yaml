@@ -100,7 +100,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not reach a majority of the voters, so durable writes fail."
           command: "tagbahn members"
-          description: "Half of the voters or more are down or cut off. Lookups and leases still work. Start those nodes, or list them in `cluster.lost-nodes` if they are gone for good."
+          description: "Half of the voters or more are down or cut off. Lookups and leases still work, but results are marked as incomplete. Start those nodes, or list them in `cluster.lost-nodes` if they are gone for good."
           runbook_url: docs/reference/alerts.md#tagbahnnomajority
       - alert: TagbahnNodeNotReady
         expr: tagbahn_ready == 0

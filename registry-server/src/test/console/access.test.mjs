@@ -117,3 +117,25 @@ test('a team is offered actions on its own instances only', async () => {
   assert.deepEqual(await page.getByRole('button', { name: /Remove|Upload/ }).count(), 0);
   await page.close();
 });
+
+test('a page without HTTPS sends a token beyond loopback only with consent', async () => {
+  const page = await browser.newPage();
+  page.setDefaultTimeout(PATIENCE_MILLIS);
+  const tokens = new Set();
+  // The browser sees another host, but every request is answered by the local node.
+  await page.route('**/*', async route => {
+    const request = route.request();
+    tokens.add(request.headers()['tagbahn-token']);
+    await route.fulfill({ response: await route.fetch({ url: request.url().replace('http://registry.invalid/', node.url) }) });
+  });
+  await page.goto('http://registry.invalid/ui/');
+  await page.getByLabel('Token', { exact: true }).fill(secret);
+  await page.keyboard.press('Enter');
+  await page.getByLabel('could read the token').check();
+  assert.ok(!tokens.has(secret));
+  await page.getByRole('button', { name: 'Sign in' }).click();
+  await page.getByRole('link', { name: 'cards', exact: true }).first().waitFor();
+  await page.goto('about:blank');
+  await page.unrouteAll({ behavior: 'ignoreErrors' });
+  await page.close();
+});

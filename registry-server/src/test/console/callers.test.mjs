@@ -84,10 +84,11 @@ test('the page of a service lists those who ask for it by name or by concept', a
   await isAccessible('called-by');
 });
 
-test('the page of a concept lists its callers, and marks the lookup of the console as a person\'s', async () => {
+test('the page of a concept lists its callers, and marks a person\'s lookup', async () => {
+  await succeed('GET', 'query?all=shipping', undefined, { 'tagbahn-caller': 'ana', 'tagbahn-caller-kind': 'person' });
   await page.goto(node.url + '#/concepts?concept=shipping');
   await shows(`${CALLERS}:not(:has(small))`, ['checkout']);
-  await page.locator(CALLERS, { hasText: 'console (a person)' }).first().waitFor();
+  await page.locator(CALLERS, { hasText: 'ana (a person)' }).first().waitFor();
   await isAccessible('concept-callers');
 });
 

@@ -159,6 +159,27 @@ test('a database is registered persistently, and deregistered', async () => {
   assert.equal((await node.call('GET', path)).status, 404);
 });
 
+test('registering the id of a running instance needs a second confirmation', async () => {
+  for (const id of ['ledger-1', '']) {
+    const running = { id: id || undefined, service: 'ledger', host: 'ledger.example', port: 7000, tags: ['v2'], leaseMillis: 600_000 };
+    const path = '/v1/instances/' + encodeURIComponent((await node.call('POST', '/v1/instances', running)).body.instanceId);
+    await page.goto(node.url + '#/instances?service=ledger');
+    await click('Register…');
+    const dialog = page.getByRole('dialog');
+    await dialog.getByLabel('Host').fill('Ledger.example');
+    await dialog.getByLabel('Port').fill('7000');
+    await dialog.getByLabel('Instance ID').fill(id);
+    await click('Register', dialog);
+    await dialog.getByText(/A running instance of ledger.*confirm again/).waitFor();
+    assert.deepEqual((await node.call('GET', path)).body.tags, ['v2']);
+
+    await click('Register', dialog);
+    await dialog.waitFor({ state: 'hidden' });
+    assert.deepEqual((await node.call('GET', path)).body.tags, []);
+    await node.call('DELETE', path);
+  }
+});
+
 test('the planner reads and writes the file of tagbahn plan, and gives the same stack', async () => {
   const upload = text => page.getByLabel('Open a topology file').setInputFiles({ name: 'topology.yaml', mimeType: 'text/plain', buffer: Buffer.from(text) });
   const download = async name => (await Promise.all([page.waitForEvent('download'), click('Download ' + name)]))[0].path();

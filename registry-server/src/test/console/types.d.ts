@@ -36,8 +36,9 @@ type QueryResult = Degradable & { instances: Ranked[]; total: number; diagnostic
 type CallerRow = {
   caller: string; namespace: string; interface: string; query: string; services: string[]; unavailableServices: string[];
   lastSeenMillis: number; watching: boolean; unmet: boolean; interactive: boolean; monitor?: boolean; infers?: boolean;
+  firstChoice?: string[];
   /** Only in the merged row of a selector. */
-  bindings?: { values: string; unmet: boolean }[];
+  bindings?: { values: string; unmet: boolean; firstChoice?: string[] }[];
 };
 type Verdict = { strandedCallers: CallerRow[]; doubts: { summary: string }[] };
 type Callers = { knownSinceMillis: number; incomplete: string[]; total: number; callers: CallerRow[] };

@@ -19,6 +19,8 @@ struct RecordFilter {
   4: required list<i32> classes
   /** The subject, predicate or object of any statement. */
   5: required list<i32> terms
+  /** 31 times the hash code of a host, plus a port. Nodes before 0.9.0 ignore this field. */
+  6: optional list<i32> addresses
 }
 
 /** Divides the instances of each service into groups that are counted separately. */
@@ -45,15 +47,17 @@ struct Caller {
   6: optional string traceParent
   /** The namespace that `selectRegistrations` and `countServices` read, and echo in their result. Default `default`. */
   7: optional string ns
-  /** Lets `selectRegistrations` leave out further records. Release 0.2.0 ignores it. */
+  /** Lets `selectRegistrations` leave out further records. */
   8: optional RecordFilter filter
-  /** The groups that `countServices` counts. Release 0.2.0 ignores it. */
+  /** The groups that `countServices` counts. */
   9: optional Grouping grouping
-  /** Narrows `entries` and `changes` to the plain names of all namespaces. Release 0.3.0 ignores it. */
+  /** Narrows `entries` and `changes` to the plain names of all namespaces. */
   10: optional bool namesOnly
-  /** Narrows `leaseEvents` to the events that name this service or one of `eventIds`. Release 0.3.0 ignores both. */
+  /** Narrows `leaseEvents` to the events that name this service or one of `eventIds`. */
   11: optional string eventService
   12: optional list<string> eventIds
+  /** Adds the former records of `eventIds`, as expiries. One whose tags were removed has lease time left. Release 0.8.0 ignores it. */
+  13: optional bool formerRecords
 }
 
 /** The report of a node whose registrations have reached their limit of bytes. */
@@ -62,6 +66,10 @@ struct FullStore {
   2: required i64 heapBytes
   /** The namespace that may add nothing. If absent, none may. */
   3: optional string onlyFor
+  /** Further namespaces that may add nothing. */
+  4: optional list<string> alsoFor
+  /** Whether restores and shrunk services may still use the node's room for copies. */
+  5: optional bool hasCopyRoom
 }
 
 /** The status of the responding node. */
@@ -74,7 +82,7 @@ struct NodeView {
   3: required bool holding
   /** Hashes of the rings, including earlier ones, for which the node has complete data. */
   4: required list<i64> whole
-  /** A hash of the pending and the current ring together. Nodes of earlier releases do not send it. */
+  /** A hash of the pending and the current ring together. */
   5: optional i64 layout
   /** For how long the node's results stay incomplete, because its cluster has restarted from checkpoints. */
   6: optional i32 recoveryMillis
@@ -173,7 +181,7 @@ struct PostedCopy {
   /** See RecordCopy.origin. */
   5: optional i64 origin
   6: optional Verdict verdict
-  /** A hash of the service name and all entries of the record. Earlier releases do not send it. */
+  /** A hash of the service name and all entries of the record. */
   7: optional i64 fingerprint
   /** The number of entries in the record. Sent with the fingerprint. */
   8: optional i32 recordEntries
@@ -219,9 +227,10 @@ struct Outcome {
 
 /** A write for the primary home to apply. */
 union Decision {
-  /** The tags are canonical, sorted and distinct. */
+  /** The tags are canonical, sorted and distinct. If `restored` is set, the write may use the room for copies. */
   1: tagbahn.RegisterQuery registration
   2: tagbahn.LeaseRef deregistration
+  /** Refused, because no supported release sends it. */
   3: tagbahn.StatusQuery status
 }
 
@@ -257,7 +266,7 @@ struct LeasesLeft {
   2: required list<i64> leftMillis
 }
 
-/** Adds to Looked.retagged. Earlier releases do not send it. */
+/** Adds to Looked.retagged. */
 struct DropDetails {
   /** For each instance, the last generation that had the tag. */
   1: required map<string, i64> generations
@@ -274,7 +283,7 @@ struct Looked {
   4: required list<i32> unfilled
   /** Set if an entry is outside the default namespace. A release without namespaces finds nothing under such an entry. */
   5: optional bool knowsNamespaces
-  /** For each of `peers`, the 8 bytes of its PostedCopy.fingerprint, or of 0. Earlier releases do not send it. */
+  /** For each of `peers`, the 8 bytes of its PostedCopy.fingerprint, or of 0. */
   6: optional binary fingerprints
   /** The instances that a change of tags has recently removed from the entries, each with the milliseconds since then. */
   7: optional map<string, i32> retagged
@@ -300,9 +309,9 @@ enum TransferPass {
 struct Place {
   1: required i32 bucket
   2: optional string afterId
-  /** For `copies`: a ring on which the caller has every entry and its records. The response may omit those. */
+  /** What release 0.8.0 sends instead of `heldShare` if the caller has every entry of the ring. */
   3: optional i64 heldRing
-  /** Like `heldRing`, but the caller has only its share of that ring. */
+  /** For `copies`: a ring whose share the caller has. The response may omit that share. */
   4: optional i64 heldShare
   /** For `copies`. If it is absent, the response has whole copies from all records and postings. */
   5: optional TransferPass transferPass
@@ -433,7 +442,7 @@ struct Matched {
   5: required list<string> diagnostics
   /** The diagnostics that apply only if no node found a match. */
   6: required list<string> nearMisses
-  /** Whether the node matches plain names and expands prefixes. Earlier releases do neither. */
+  /** Always true. Release 0.8.0 counts a response without it as incomplete. */
   7: optional bool resolvesNames
   /** See Looked.fingerprints. */
   8: optional binary fingerprints
@@ -462,7 +471,7 @@ struct OntologyHeads {
   2: required string digest
   /** Empty if the caller sent the same digest. */
   3: required list<OntologyHead> heads
-  /** What changed concepts last meant, as in the file concept-history.gz. Sent with the heads, but not by earlier releases. */
+  /** What changed concepts last meant, as in the file concept-history.gz. Sent with the heads. */
   4: optional binary history
 }
 
@@ -481,9 +490,9 @@ struct LoggedChanges {
   4: required list<string> entries
   /** One byte per entry: 0 the entry was added, 1 it was removed, 2 its instances changed. */
   5: required binary kinds
-  /** Whether the log had no further changes. Earlier releases do not send it. */
+  /** Whether the log had no further changes. */
   6: optional bool atEnd
-  /** The set of ontologies that the node matches with. Earlier releases do not send it. */
+  /** The set of ontologies that the node matches with. */
   7: optional string ontologyVersion
 }
 
@@ -735,17 +744,27 @@ service Peer {
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
+  /** Returns true if a service whose name the node owns is smaller than it has been in the last hour. */
+  bool mayRegain(1: required Caller caller, 2: required string namespaceName, 3: required string serviceName)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /** Merges persistent tombstones. Returns true once they are on disk. */
+  bool saveTombstones(1: required Caller caller, 2: required list<PersistentCopy> tombstones)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /** Drops persistent tombstones that every member has saved. Returns true. */
+  bool dropTombstones(1: required Caller caller, 2: required list<PersistentCopy> tombstones)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
   /** Merges a persistent registration. Returns true once it or a newer one is on disk, and false if it is only in memory. */
   bool storePersistent(1: required Caller caller, 2: required PersistentCopy copy)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
-  /** Returns the digests of the receiver's persistent registrations by bucket; none if their sum is `digest`. */
-  list<i64> persistentDigests(1: required Caller caller, 2: required i64 digest)
-    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
-            4: tagbahn.InvalidArgument invalidArgument)
-
-  /** Like `persistentDigests`, but the digests also cover the records' health verdicts. */
+  /** Returns the digests of the receiver's persistent registrations and their health verdicts by bucket; none if their sum is `digest`. */
   list<i64> persistentDigestsWithVerdicts(1: required Caller caller, 2: required i64 digest)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
@@ -882,7 +901,7 @@ service Gossip {
    * Delivers a membership message over a stream. Returns the reply, which is empty if there is none.
    *
    * @param sender the caller's member address
-   * @param message starts with a protocol version byte; rejected if the node's version differs
+   * @param message starts with a protocol version byte; rejected if the node's version differs, or the sender is more than one release away
    */
   binary exchange(1: required string sender, 2: required binary message)
     throws (1: tagbahn.InvalidArgument invalidArgument, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,

@@ -277,6 +277,8 @@ struct RegisterQuery {
    * registry has lost it. If absent, the instance keeps the verdict that the registry has for the same check.
    */
   11: optional bool newProcess
+  /** The registration comes from a snapshot, and so may have a wildcard host that an earlier release accepted. */
+  12: optional bool restored
 }
 
 struct ToTagsQuery {
@@ -633,6 +635,8 @@ struct ListServicesQuery {
   /** 1 to 10000; default 1000. */
   3: optional i32 limit
   4: optional string cursor
+  /** As in `ListInstancesQuery`. */
+  5: optional bool ignoreIsolation
   10: optional CallContext context
 }
 
@@ -665,6 +669,8 @@ struct ListInstancesQuery {
    * this field and lists all instances.
    */
   4: optional list<string> instanceIds
+  /** True to leave the result unmarked if all that it may lack are the registrations at nodes that are cut off. Default false. */
+  5: optional bool ignoreIsolation
   10: optional CallContext context
 }
 
@@ -787,7 +793,7 @@ struct CallerInfo {
 struct ReportedSelection {
   /** A digest of the reasoning and the query, without its values. */
   1: required i64 questionId
-  /** A digest of the values that are bound. */
+  /** A digest of the values that are bound, keyed by the query's text and the token if any is hidden. */
   2: required i64 valuesId
   /** For people, like `boundValues`: one line of at most 1000 characters. */
   3: required string question
@@ -855,17 +861,6 @@ struct ChangeInstancesResult {
   4: required list<string> changedIds
 }
 
-struct WithdrawnQuery {
-  /** At most 1000. */
-  1: required list<string> instanceIds
-  10: optional CallContext context
-  /**
-   * Whether to leave out the instances that only fail a health check. With either value, a limited token learns of every id that has left,
-   * and may ask about the fallbacks of its namespace. Nodes before 0.8.0 ignore this field.
-   */
-  11: optional bool ignoreChecks
-}
-
 // ---------------------------------------------------------------- catalog and watches
 
 /** Reads all entries in pages, then follows changes. A client uses it to keep a local copy for inference. */
@@ -914,6 +909,32 @@ union WatchTarget {
   1: list<string> serviceTags
   2: SemanticQuery semantic
   3: InstanceQuery query
+}
+
+struct WithdrawnQuery {
+  /** At most 1000. */
+  1: required list<string> instanceIds
+  10: optional CallContext context
+  /**
+   * Whether to leave out the instances that only fail a health check. With either value, a limited token learns of every id that has left
+   * or has given up its visible tags, and may ask about the fallbacks of its namespace. Nodes before 0.8.0 ignore this field.
+   */
+  11: optional bool ignoreChecks
+  /**
+   * An instance that has refused a connection. With this field, the result is its id if another service has registered at its
+   * address since and its own lease has not been renewed, and is empty otherwise. Leave `instanceIds` empty, because nodes before
+   * 0.9.0 ignore this field.
+   */
+  12: optional Instance refused
+  /** The time since the first refusal. */
+  13: optional i64 refusedMillisAgo
+  /**
+   * Adds the instances that this target would not match even if they were available. An instance whose lease has recently
+   * expired is judged by its last registration. Nodes before 0.9.0 ignore this field.
+   */
+  14: optional WatchTarget target
+  /** By id, a tag under which the caller saw the instance. An instance without a visible record is added if that tag is no longer visible. */
+  15: optional map<string, string> listedUnder
 }
 
 /** A long poll that returns when the result differs from the one that the token identifies. */
@@ -987,6 +1008,11 @@ struct PutOntologyQuery {
   4: optional bool dryRun
   /** `gzip`, or absent. The document may have up to 64 MiB after decompression. */
   5: optional string contentEncoding
+  /**
+   * Apply the change even if a recent caller would lose its last host, or a term in use would disappear. Otherwise such a
+   * change fails with InvalidArgument for this field.
+   */
+  6: optional bool force
   10: optional CallContext context
 }
 
@@ -1063,12 +1089,16 @@ struct ChangeOntologyQuery {
   11: optional list<string> ignoreCallers
   /** Accept gaps in the record of callers. */
   12: optional bool allowIncomplete
+  /** As in `PutOntologyQuery`. It does not override `ifSafe`. */
+  13: optional bool force
 }
 
 struct OntologyQuery {
   1: required string iri
   /** For getOntology: `gzip` if the caller accepts it. Required for a document that exceeds a frame uncompressed. */
   2: optional string acceptEncoding
+  /** For removeOntology: as in `PutOntologyQuery`, but the refusal is an Overloaded with the signal STOP. */
+  3: optional bool force
   10: optional CallContext context
 }
 
@@ -1253,6 +1283,8 @@ struct PageQuery {
   1: optional string cursor
   /** For listPersistent: also return each registration's current `generation`. */
   2: optional bool withGenerations
+  /** For exportAdminState: also return the status UP for each instance whose status or weight override was cleared. */
+  3: optional bool withCleared
   10: optional CallContext context
 }
 

@@ -6,10 +6,12 @@ import { keptToken } from './kept.js';
 const ANSWER_MILLIS_MAX = 15_000;
 /** A node gives itself a minute for an ontology. */
 const CHANGE_MILLIS_MAX = 75_000;
+const PROBE_MILLIS_MAX = 3_000;
 const SILENT_MILLIS_MAX = 45_000;
 const POLL_MILLIS_MIN = 2_000;
 const AGAIN_MILLIS_MIN = 2_000;
 const AGAIN_MILLIS_MAX = 30_000;
+const STATUS = '/v1/status';
 /** Where the node is, with the path prefix of a reverse proxy, and without a login in the URL, which fetch refuses. */
 const BASE = location.origin + new URL('..', import.meta.url).pathname.slice(0, -1);
 
@@ -21,7 +23,7 @@ export const connection = new EventTarget();
 /** Something that a call came back with instead of an answer. */
 export class Problem extends Error {
   /**
-   * @param {number} status 0 where the node wasn't reached
+   * @param {number} status 0 if there was no response
    * @param {{ title?: string, detail?: string, type?: string, field?: string, signal?: string, retryAfterMillis?: number }} body
    */
   constructor(status, body) {
@@ -120,6 +122,10 @@ async function send(method, path, options, signal) {
     if (options.signal?.aborted) {
       throw error;
     }
+    // One request can also fail because it is slow or too large, or because its file cannot be read.
+    if (path !== STATUS && await isReachable()) {
+      throw new Problem(0, { title: 'The request failed', detail: `The node is reachable, but ${signal.aborted ? 'did not respond in time' : 'this request got no response'}.` });
+    }
     connection.dispatchEvent(new Event('lost'));
     throw new Problem(0, { detail: 'no response from ' + location.host });
   }
@@ -135,6 +141,10 @@ async function send(method, path, options, signal) {
     throw failure;
   }
   return response;
+}
+
+function isReachable() {
+  return send('GET', STATUS, {}, AbortSignal.timeout(PROBE_MILLIS_MAX)).then(() => true, error => error.status > 0);
 }
 
 /** @param {Response} response */
@@ -162,7 +172,7 @@ export async function text(method, path, options = {}) {
     if (error instanceof Problem || options.signal?.aborted) {
       throw error;
     }
-    throw new Problem(0, { detail: 'the response was interrupted' });
+    throw new Problem(0, { title: 'The request failed', detail: 'The response was interrupted.' });
   } finally {
     clearTimeout(late);
     options.signal?.removeEventListener('abort', end);

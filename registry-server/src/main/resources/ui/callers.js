@@ -2,9 +2,9 @@
 // Who looks up a service or a concept, and who would be left with no instance by a change.
 
 import { Problem, call, get, namespace, poll } from './api.js';
-import { count, duration, h, pill, put, said } from './dom.js';
+import { count, duration, h, pill, put, said, update } from './dom.js';
 import { SortableTable, paged } from './table.js';
-import { Trouble, link } from './ui.js';
+import { Trouble, link, withoutFlags } from './ui.js';
 
 const POLL_MILLIS = 10_000;
 const ROWS_MAX = 1_000;
@@ -18,12 +18,13 @@ const SELECTOR = /^--sparql (.+?)(?: (--bind \S+?=.*|\(other values\)|\(only the
 
 /**
  * Merges the rows of each selector into one, which lists their values in `bindings`. The registry has a row for each set of values.
+ * The console's own lookups are left out.
  * @param {CallerRow[]} rows
  */
 export function mergeValues(rows) {
   /** @type {Map<CallerRow | string, CallerRow>} */
   const merged = new Map();
-  for (const row of rows) {
+  for (const row of rows.filter(each => !each.interactive || each.caller !== 'console')) {
     const [, query, values] = (row.infers && SELECTOR.exec(row.query)) || [];
     if (!query) {
       merged.set(row, row);
@@ -40,7 +41,8 @@ export function mergeValues(rows) {
       lastSeenMillis: Math.max(earlier.lastSeenMillis, row.lastSeenMillis),
       watching: earlier.watching || row.watching,
       unmet: earlier.unmet || row.unmet,
-      bindings: (earlier.bindings ?? []).concat(values ? { values, unmet: row.unmet } : []),
+      firstChoice: [...new Set([...earlier.firstChoice ?? [], ...row.firstChoice ?? []])].sort(),
+      bindings: (earlier.bindings ?? []).concat(values ? { values, unmet: row.unmet, firstChoice: row.firstChoice } : []),
     });
   }
   return [...merged.values()];
@@ -66,11 +68,13 @@ export function coverage({ knownSinceMillis, incomplete, total, callers }) {
 }
 
 /** @param {CallerRow} row */
-function question({ query, unmet, infers, services, bindings = [] }) {
+function question({ query, unmet, infers, services, firstChoice = [], bindings = [] }) {
   return [query === '*' ? 'everything' : said(query), ' ', unmet && pill('unmet'),
     infers && h('small', { class: 'whole' }, 'infers with Jena, and finds ', services.length > 0 ? serviceLinks(services) : 'nothing'),
+    firstChoice.length > 0 && h('small', { class: 'whole' }, bindings.length > 1 ? 'first choice, depending on the values: ' : 'first choice: ', serviceLinks(firstChoice)),
     bindings.length > 0 && h('details', null, h('summary', null, 'Values'),
-      h('ul', { class: 'plain' }, bindings.map(each => h('li', null, said(each.values, 'code'), ' ', each.unmet && pill('unmet')))))];
+      h('ul', { class: 'plain' }, bindings.map(each => h('li', null, said(each.values, 'code'), ' ', each.unmet && pill('unmet'),
+        each.firstChoice && h('small', null, 'first choice: ', serviceLinks(each.firstChoice))))))];
 }
 
 /** @param {string[]} names */
@@ -82,7 +86,7 @@ function serviceLinks(names) {
 /** @type {Column<CallerRow>[]} */
 const COLUMNS = [
   { head: 'Caller', cell: each => [said(callerName(each)), each.interactive && h('small', null, ' (a person)'), each.monitor && h('small', null, ' (a monitor)')], sort: each => `${each.interactive} ${each.caller}` },
-  { head: 'Asks for', cell: question, mark: each => JSON.stringify([each.unmet, each.bindings]), sort: each => each.query },
+  { head: 'Asks for', cell: question, mark: each => JSON.stringify([each.unmet, each.firstChoice, each.bindings]), sort: each => each.query },
   { head: 'Interface', cell: each => each.interface, sort: each => each.interface },
   {
     head: 'Last seen',
@@ -111,7 +115,7 @@ export function calledBy(subject, signal, listed) {
     table.nothing = found.incomplete.length > 0 ? 'No caller is known.' : 'Nobody has looked it up.';
     rows.show(mergeValues(found.callers));
     listed?.(found.callers);
-    put(note, coverage(found));
+    update(note, coverage(found));
   }, problem => trouble.show(problem));
   return h('section', null, h('h2', null, 'Called by'), trouble.element, table.element, rows.more, note,
     'service' in subject && h('p', null, h('a', { class: 'chip', href: link('dependencies', subject) }, 'Show on the map')));
@@ -169,7 +173,7 @@ export function harmWarning(method, path, request = {}) {
     put(element, callers.length > 0 && h('div', { class: 'problems' }, h('strong', null, 'These callers would be left with no instance:'),
       h('ul', null, callers.slice(0, NAMES_SHOWN_MAX).map(each => h('li', null, said(each))),
         callers.length > NAMES_SHOWN_MAX && h('li', null, `and ${count(callers.length - NAMES_SHOWN_MAX)} more`))),
-    doubts.length > 0 && h('p', { class: 'warnings' }, 'Not all callers are known: ', said(doubts.join(' '))));
+    doubts.length > 0 && h('p', { class: 'warnings' }, 'Not all callers are known: ', said(withoutFlags(doubts.join(' ')))));
     return { callers, doubts };
   };
   void holdConfirmation(element, refresh());

@@ -1,16 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 // Changes as they come.
 
-import { follow } from './api.js';
+import { Problem, follow, get, poll } from './api.js';
 import { count, field, h, pill, put, said, select } from './dom.js';
 import { button, form, input } from './forms.js';
+import { path } from './instance.js';
+import { declaredStatus, state as stateOf } from './labels.js';
 import { fallbackNote } from './namespaces.js';
+import { nullIfRejected } from './service.js';
 import { expanded, expandedStatement, expandedTag, providerOf, shortTag } from './terms.js';
 import { Trouble, go, link } from './ui.js';
 
 /** @typedef {{ tag: string, instances: { id: string, namespace?: string }[] }} Found */
 
 const LINES_MAX = 500;
+const STATUS_MILLIS = 3_000;
+
+/** The most instances of each status that are compared. */
+const COMPARED_MAX = 1_000;
+
+/** Each instance that seems to be up again takes a request, so any further ones wait for the next round. */
+const CHECKED_MAX = 20;
 
 /** @type {import('./ui.js').Content} */
 export const changes = {
@@ -38,7 +48,7 @@ export const changes = {
     }, { 'aria-pressed': 'false' });
     log.before(h('div', { class: 'buttons' }, pauseButton, button('Clear', () => put(log), { class: 'quiet' })));
 
-    const told = (/** @type {import('./api.js').Problem | null} */ problem) => {
+    const told = (/** @type {Problem | null} */ problem) => {
       if (what === 'all' && problem?.status === 403) {
         // A token with limits may not list all entries, but it may watch its own.
         location.replace(link('changes', { what: 'tag' }));
@@ -51,6 +61,9 @@ export const changes = {
     };
     if (what === 'all') {
       void follow('/v1/catalog', {}, signal, catalogue(state, add), told);
+      const gap = h('p', { class: 'warnings' });
+      state.after(gap);
+      void poll(signal, STATUS_MILLIS, statuses(add, signal), problem => put(gap, problem ? 'Changes of status may be missing: ' + problem.message : null));
     } else if (q) {
       const query = what === 'tag' ? { tag: expandedTag(q) }
         : { [what === 'statement' ? 'statement' : 'concept']: what === 'statement' ? expandedStatement(q) : expanded(q), mode: params.get('mode') ?? 'specialise' };
@@ -100,7 +113,51 @@ function catalogue(state, add) {
       page.removed.forEach(each => add('removed', entry(each)));
     }
     filling &&= page.more;
-    put(state, filling ? `Loading: ${count(there)} entries so far…` : `Watching ${count(there)} entries. Additions and removals appear below.`);
+    put(state, filling ? `Loading: ${count(there)} entries so far…` : `Watching ${count(there)} entries. Additions, removals and changes of an instance’s status appear below.`);
+  };
+}
+
+/**
+ * Returns a job that logs the changes of status since its last run. They change no entry, so the catalog does not report them.
+ * @param {(sign: string, ...content: (Node | string)[]) => void} add
+ * @param {AbortSignal} signal
+ */
+function statuses(add, signal) {
+  /** @type {Map<string, string[]> | null} the states of the instances that are not up, by id */
+  let before = null;
+  const states = (/** @type {Registration} */ each) => [...new Set([stateOf(each), declaredStatus(each)])].filter(word => word !== 'UP');
+  return async () => {
+    /** @type {Registrations[]} */
+    const pages = await Promise.all(['draining', 'out-of-service'].map(status => get('/v1/instances', { status, limit: COMPARED_MAX }, signal)));
+    const found = new Map(pages.flatMap(page => page.instances).map(each => [each.id, each]));
+    const known = before ?? new Map([...found].map(([id, each]) => [id, states(each)]));
+    before = known;
+    for (const id of [...known.keys()].filter(each => !found.has(each)).slice(0, CHECKED_MAX)) {
+      /** @type {Registration | null} */
+      const current = await get(path(id), {}, signal).catch(nullIfRejected);
+      if (current) {
+        found.set(id, current);
+      } else {
+        known.delete(id);
+      }
+    }
+    for (const [id, instance] of found) {
+      const now = states(instance);
+      const earlier = known.get(id) ?? [];
+      if (now.join() !== earlier.join()) {
+        const sign = now.find(word => !earlier.includes(word)) ?? now[0] ?? 'UP';
+        const reason = sign === 'FAILING' ? instance.healthReason : instance.operatorReason;
+        add(sign, h('a', { href: link('services', { service: instance.service, instance: id }) }, said(id)), ...reason ? [': ', said(reason)] : []);
+      }
+      if (now.length > 0) {
+        known.set(id, now);
+      } else {
+        known.delete(id);
+      }
+    }
+    if (pages.some(page => page.nextCursor)) {
+      throw new Problem(0, { detail: `only ${count(COMPARED_MAX)} instances of each status are compared.` });
+    }
   };
 }
 

@@ -2,7 +2,7 @@
 // Who the cluster consists of, and who owns how much.
 
 import { Problem, get, poll } from './api.js';
-import { bar, count, definitions, field, h, percent, pill, put, s, said } from './dom.js';
+import { bar, count, definitions, field, h, percent, pill, put, s, said, update } from './dom.js';
 import { SortableTable, paged } from './table.js';
 import { read } from './figures.js';
 import { form, input } from './forms.js';
@@ -37,7 +37,7 @@ export const cluster = {
       show(all);
       zones.show(byZone(all));
       put(ring, donut(all));
-      put(facts, ...told(all, figures));
+      update(facts, ...told(all, figures));
     }, problem => trouble.show(problem));
   },
 };

@@ -3,8 +3,8 @@
 
 import { get, poll } from './api.js';
 import { calledBy } from './callers.js';
-import { definitions, field, h, put, said } from './dom.js';
-import { checkbox, form, input, remember, restartable, whenTyped } from './forms.js';
+import { definitions, field, h, put, said, update } from './dom.js';
+import { button, checkbox, form, input, remember, restartable, whenTyped } from './forms.js';
 import { instanceButton } from './instances.js';
 import { PLACE_COLUMNS, plural } from './labels.js';
 import { fallbackNote, namespaceOf } from './namespaces.js';
@@ -15,7 +15,7 @@ import { ConceptTree } from './tree.js';
 import { Trouble, degradedNote, link } from './ui.js';
 
 const POLL_MILLIS = 5_000;
-const INSTANCES_MAX = 100;
+const PAGE = 100;
 const NOT_OFFERED = 'No available instance offers this concept.';
 const ONLY_INFERRED = 'The ontologies alone match no instance, but callers that infer with Jena find some. They are listed below.';
 
@@ -30,7 +30,7 @@ export const concepts = {
     const treePane = h('section', { 'aria-label': 'Hierarchy' });
     const detailPane = h('section', { class: 'pane-main', 'aria-label': 'Selected concept' });
 
-    const showDetails = restartable(signal, own => details(selected, detailPane, own));
+    const showDetails = restartable(signal, async own => details(selected, detailPane, own));
     const select = (/** @type {Concept} */ concept) => {
       selected = concept.iri;
       save();
@@ -39,14 +39,14 @@ export const concepts = {
     const showTree = restartable(signal, own => {
       const filter = { search: search.value.trim(), offeredOnly };
       const tree = new ConceptTree(filter, select, trouble, own);
-      const note = h('p', { class: 'note' }, 'Loading…');
+      const note = h('p', { class: 'note' }, h('span', { class: 'loading' }, 'Loading…'));
       save();
       put(treePane, tree.element, note);
       return poll(own, POLL_MILLIS, async () => {
         const found = await tree.top.refresh();
         tree.element.hidden = found.total === 0;
         const text = found.degraded ? degradedNote(found.degradedReason) : 'A number counts the instances that are up and offer the concept or a narrower one, whatever their weight.';
-        put(note, found.total === 0 ? nothingFound(filter) : text);
+        update(note, found.total === 0 ? nothingFound(filter) : text);
       }, problem => trouble.show(problem));
     });
     whenTyped(search, showTree);
@@ -84,7 +84,7 @@ function details(iri, pane, signal) {
   const cause = h('ul', { class: 'plain problems', 'aria-label': 'Why no instance is available' });
   const fallback = h('p');
   const table = new SortableTable('Instances', [
-    { head: 'Instance', cell: (/** @type {Ranked} */ each) => instanceButton(each, signal), mark: namespaceOf, sort: each => each.id },
+    { head: 'Instance', cell: (/** @type {Ranked} */ each) => instanceButton(each, signal, () => reload()), mark: namespaceOf, sort: each => each.id },
     { head: 'Service', cell: each => said(each.service), sort: each => each.service },
     ...PLACE_COLUMNS,
   ], each => each.id, NOT_OFFERED);
@@ -94,7 +94,7 @@ function details(iri, pane, signal) {
   const showInference = () => {
     const isOnlyInferred = isSelected && hasNoServices;
     table.nothing = isOnlyInferred ? ONLY_INFERRED : NOT_OFFERED;
-    put(scope, isOnlyInferred && ' without a reasoner');
+    update(scope, isOnlyInferred && ' without a reasoner');
     cause.hidden = isOnlyInferred;
     if (total.hasChildNodes()) {
       table.show(table.items);
@@ -104,29 +104,37 @@ function details(iri, pane, signal) {
     isSelected = rows.some(each => each.infers && each.services.length > 0);
     showInference();
   });
-  put(pane, facts, trouble.element, cause, lost, heading, fallback, table.element, callers);
-  return poll(signal, POLL_MILLIS, async () => {
+  let limit = PAGE;
+  const more = button('More', () => {
+    limit += PAGE;
+    reload();
+  }, { class: 'more', hidden: true });
+  const refresh = async (/** @type {AbortSignal} */ own) => {
     if (!facts.hasChildNodes()) {
       /** @type {Concepts} */
-      const found = await get('/v1/concepts', { concept: iri, counts: 'false' }, signal);
+      const found = await get('/v1/concepts', { concept: iri, counts: 'false' }, own);
       put(facts, found.concepts.slice(0, 1).flatMap(describe));
     }
     /** @type {QueryResult} */
-    const result = await get('/v1/query', { all: iri, limit: INSTANCES_MAX }, signal);
+    const result = await get('/v1/query', { all: iri, limit }, own);
     put(total, instanceCount(result));
-    put(fallback, fallbackNote(result.instances));
+    update(fallback, fallbackNote(result.instances));
     table.show(result.instances);
+    more.hidden = result.total <= limit;
     /** @type {Summary | null} */
-    const summary = await get('/v1/summary', { concept: iri, limit: INSTANCES_MAX }, signal).catch(nullIfRejected);
+    const summary = await get('/v1/summary', { concept: iri, limit: PAGE }, own).catch(nullIfRejected);
     hasNoServices = result.total === 0 && !summary?.total;
     showInference();
-    put(lost, (summary?.services ?? []).map(each => each.lost
+    update(lost, (summary?.services ?? []).map(each => each.lost
       && h('li', null, h('a', { href: link('services', { service: each.name }) }, said(each.name)), '. ', lossNote(each.lost))));
     const isListedAsLost = (/** @type {string} */ sentence) => summary?.services.some(each => each.lost && sentence.includes(each.lost.cause));
     /** @type {QueryResult | null} */
-    const explained = result.instances.some(each => each.weight > 0) ? null : await get('/v1/query', { all: iri, explain: true, limit: 1 }, signal);
-    put(cause, (explained?.diagnostics ?? []).filter(each => !isListedAsLost(each)).map(each => h('li', null, said(each))));
-  }, problem => trouble.show(problem));
+    const explained = result.instances.some(each => each.weight > 0) ? null : await get('/v1/query', { all: iri, explain: true, limit: 1 }, own);
+    update(cause, (explained?.diagnostics ?? []).filter(each => !isListedAsLost(each)).map(each => h('li', null, said(each))));
+  };
+  const reload = restartable(signal, own => poll(own, POLL_MILLIS, () => refresh(own), problem => trouble.show(problem)));
+  put(pane, facts, trouble.element, cause, lost, heading, fallback, table.element, more, callers);
+  reload();
 }
 
 /** @param {QueryResult} result */
@@ -148,7 +156,7 @@ function describe({ iri, name, label, synonyms = [], parents }) {
   ];
   return [h('h2', null, said(name)),
     h('dl', { class: 'facts' }, definitions(facts.filter(([, content]) => content.length > 0))),
-    h('p', null, h('a', { href: link('query', { all: name }) }, 'Why do these match?'))];
+    h('p', null, h('a', { href: link('query', { all: iri }) }, 'Why do these match?'))];
 }
 
 /**

@@ -3,7 +3,7 @@
 
 import { get, poll } from './api.js';
 import { callerName, coverage, mergeValues } from './callers.js';
-import { count, field, h, put, said, select } from './dom.js';
+import { count, field, h, put, said, select, update } from './dom.js';
 import { form, input, remember } from './forms.js';
 import { drawing, graphOf } from './map.js';
 import { SortableTable, paged } from './table.js';
@@ -60,7 +60,7 @@ export const dependencies = {
         get('/v1/callers', { limit: ROWS_MAX, ...minutes && { sinceMillis: Date.now() - Number(minutes) * MINUTE_MILLIS } }, signal),
         get('/v1/summary', { limit: SERVICES_MAX }, signal)]);
       all = vertices(mergeValues(found.callers), summary.services, minutes);
-      put(note, coverage(found));
+      update(note, coverage(found));
       list();
       // Drawing an equal map again would take the focus from its links.
       const mark = JSON.stringify(all.map(each => [each.name, each.service?.counts, each.rows.map(row => [row.query, row.unmet, row.services, row.unavailableServices])]));

@@ -76,6 +76,24 @@ export function put(element, ...children) {
 }
 
 /**
+ * Like `put`, but keeps the children that look the same, and with them the selection and the focus. They keep their listeners too.
+ * @param {Element} element
+ * @param {...(Child | Child[])} children
+ */
+export function update(element, ...children) {
+  const old = [...element.childNodes];
+  const fresh = nodes(children).filter(Boolean).map(each => (each instanceof Node ? each : new Text(each)));
+  fresh.forEach((each, i) => {
+    if (!old[i]) {
+      element.append(each);
+    } else if (!old[i].isEqualNode(each)) {
+      old[i].replaceWith(each);
+    }
+  });
+  old.slice(fresh.length).forEach(each => each.remove());
+}
+
+/**
  * @param {string} name of a symbol in icons.svg
  * @returns {SVGElement}
  */
@@ -118,7 +136,7 @@ export function bar(share, label) {
  *   head: string,
  *   cell: (item: T) => Child | Child[],
  *   mark?: (item: T) => string,
- * }} Column `mark` tells when the cell has to be made anew; without it, each time
+ * }} Column `mark` tells when the cell has to be made anew; without it, when it looks different
  */
 
 /**
@@ -142,7 +160,7 @@ export class Table {
     this.empty = h('p', { class: 'empty' }, 'Loading…');
     this.table = h('table', { 'aria-label': label, 'aria-busy': 'true', hidden: true },
       h('thead', null, h('tr', null, columns.map(each => h('th', { scope: 'col' }, each.head)))), this.body);
-    this.element = h('div', { class: 'table' }, this.table, this.empty);
+    this.element = h('div', { class: 'table loading' }, this.table, this.empty);
   }
 
   /** @param {T[]} items */
@@ -171,6 +189,7 @@ export class Table {
     }
     this.rows = kept;
     this.table.removeAttribute('aria-busy');
+    this.element.classList.remove('loading');
     this.table.hidden = kept.size === 0;
     this.empty.hidden = kept.size > 0;
     put(this.empty, this.nothing);
@@ -189,7 +208,7 @@ export class Table {
   cell(entry, i, column, item) {
     const mark = column.mark?.(item);
     if (mark === undefined || entry.marks[i] !== mark) {
-      put(/** @type {Element} */ (entry.row.cells[i].firstElementChild), column.cell(item));
+      (mark === undefined ? update : put)(/** @type {Element} */ (entry.row.cells[i].firstElementChild), column.cell(item));
       entry.marks[i] = mark ?? '';
     }
   }

@@ -34,11 +34,30 @@ export function checkbox(label, checked, changed) {
 
 /**
  * @param {Child} text
- * @param {() => void} click
+ * @param {() => unknown} click if it returns a promise, further clicks are ignored until that is settled
  * @param {Props} [props]
  */
 export function button(text, click, props) {
-  return h('button', { type: 'button', click, ...props }, text);
+  return h('button', { type: 'button', click: oneAtATime(click), ...props }, text);
+}
+
+/**
+ * Returns a listener that ignores events while its job is running.
+ * @template E
+ * @param {(event: E) => unknown} job
+ */
+export function oneAtATime(job) {
+  let isRunning = false;
+  return async (/** @type {E} */ event) => {
+    if (!isRunning) {
+      isRunning = true;
+      try {
+        await job(event);
+      } finally {
+        isRunning = false;
+      }
+    }
+  };
 }
 
 /**

@@ -18,6 +18,12 @@ const ROW = 46;
 const HEIGHT = 28;
 const EDGE = 12;
 
+const VERBS = new Map([
+  ['a', 'is a'], ['rdfs:subClassOf', 'is a'], ['rdfs:subPropertyOf', 'is a kind of'],
+  ['skos:broader', 'is narrower than'], ['skos:narrower', 'is broader than'],
+  ...['owl:sameAs', 'owl:equivalentClass', 'owl:equivalentProperty', 'skos:exactMatch'].map(each => /** @type {const} */ ([each, 'is the same as'])),
+]);
+
 /**
  * What there is to draw, without places.
  * @param {string} asked a concept or statement in full
@@ -188,6 +194,17 @@ export function explanation(asked, matches) {
   }, arrowhead(),
   ...lines.map(each => drawnLine(each, boxes)), ...[...boxes.values()].map(drawnBox));
   return { svg, left };
+}
+
+/**
+ * Says what the drawing of one match shows.
+ * @param {Explained} match
+ */
+export function sentence({ explanation: axioms = [] }) {
+  // The node lists the axioms from the term to the tag.
+  const clauses = axioms.toReversed().map(terms).filter(each => each.length >= 3).map(([subject, predicate, object]) =>
+    `${short(subject)} ${VERBS.get(short(predicate)) ?? short(predicate)} ${short(object)}`);
+  return clauses.length > 0 ? `It matches because ${new Intl.ListFormat('en').format(clauses)}.` : 'The instance is registered with this name or tag.';
 }
 
 export function arrowhead() {

@@ -3,7 +3,7 @@
 
 import { call, get, poll, token } from './api.js';
 import { harmWarning } from './callers.js';
-import { bar, definitions, duration, field, h, pill, put, said } from './dom.js';
+import { bar, definitions, duration, field, h, pill, put, said, update } from './dom.js';
 import { button, input } from './forms.js';
 import { checkText, hostPort, metadataEntries, state } from './labels.js';
 import { Trouble, confirm, dialog, link } from './ui.js';
@@ -55,7 +55,7 @@ export function allows(instance, action) {
  */
 export async function details(id, signal, changed) {
   const trouble = new Trouble();
-  const facts = h('dl', { class: 'facts' }, h('dt', null, 'Loading…'));
+  const facts = h('dl', { class: 'facts' }, h('dt', { class: 'loading' }, 'Loading…'));
   const metadata = h('div');
   const description = h('div');
   const tags = h('div');
@@ -67,8 +67,8 @@ export async function details(id, signal, changed) {
     const found = await get(path(id), { actions: true }, closed.signal);
     operate.hidden = !allows(found, 'setStatus');
     weigh.show(found, !operate.hidden);
-    put(facts, ...told(found));
-    put(metadata, ...entries(found.metadata ?? {}));
+    update(facts, ...told(found));
+    update(metadata, ...entries(found.metadata ?? {}));
     const mark = JSON.stringify([found.tags, most]);
     if (mark !== shownTags) {
       shownTags = mark;

@@ -6,7 +6,7 @@ import { calledBy } from './callers.js';
 import { duration, field, h, pill, put, said, select } from './dom.js';
 import { autocomplete, button, form, input, restartable, suggestServices } from './forms.js';
 import { OVERRIDES, allows, details, override } from './instance.js';
-import { PLACE_COLUMNS, checkText, metadataEntries, state } from './labels.js';
+import { PLACE_COLUMNS, checkText, declaredStatus, metadataEntries, state } from './labels.js';
 import { namespaceOf } from './namespaces.js';
 import { departedOverrides } from './overrides.js';
 import { deregister, registerButton } from './register.js';
@@ -42,14 +42,15 @@ export const instances = {
     const summary = filter.service ? serviceSummary(filter.service, signal) : null;
     const reload = restartable(signal, own => poll(own, POLL_MILLIS, async () => {
       await paged.refresh();
-      await summary?.update(paged.items);
+      await summary?.refresh(paged.items);
     }, problem => trouble.show(problem)));
     const table = new SortableTable('Instances', columns(filter, signal, () => reload()), each => each.id,
       filter.service || filter.status || filter.zone || filter.metadata.length > 0 ? 'No instances match the filter.' : 'No instances are registered.');
     table.sortBy(1, false);
     const paged = new Paged(async cursor => {
       // Pages have no useful order, so failing instances are fetched separately.
-      const failing = cursor || filter.status ? [] : (await page({ ...filter, status: 'failing' }, undefined, signal)).items;
+      const failing = cursor || ['up', 'failing'].includes(filter.status) ? [] : (await page({ ...filter, status: 'failing' }, undefined, signal)).items
+        .filter(each => !filter.status || declaredStatus(each) === filter.status.toUpperCase().replaceAll('-', '_'));
       const { items, next, degradedReason } = await page(filter, cursor, signal);
       note.hidden = !degradedReason && !next;
       put(note, degradedReason ? degradedNote(degradedReason) : 'Sorting applies to the instances shown. Select “More” to read further registrations.');
@@ -148,7 +149,8 @@ export function instanceButton(instance, signal, changed) {
 /** @param {Registration} instance */
 function status(instance) {
   const { operatorStatus, operatorReason, health, healthReason } = instance;
-  return [pill(state(instance)),
+  const declared = declaredStatus(instance);
+  return [pill(state(instance)), ...['UP', state(instance)].includes(declared) ? [] : [' ', pill(declared)],
     operatorStatus && h('small', { class: 'whole' }, 'operator override', operatorReason ? [': ', said(operatorReason)] : null),
     healthReason && h('small', { class: 'whole' }, health && 'health check failing: ', said(healthReason))];
 }

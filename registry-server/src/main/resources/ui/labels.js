@@ -31,6 +31,14 @@ export function state({ health, status }) {
   return health === 'FAILING' && status === 'OUT_OF_SERVICE' ? 'FAILING' : status;
 }
 
+/**
+ * Returns the status that an instance or an operator has set, which a failing check hides in `status`.
+ * @param {Registration} instance
+ */
+export function declaredStatus({ ownStatus, operatorStatus }) {
+  return ['OUT_OF_SERVICE', 'DRAINING'].find(each => each === ownStatus || each === operatorStatus) ?? 'UP';
+}
+
 /** @param {Instance} instance */
 export function checkText({ check }) {
   if (!check) {

@@ -2,7 +2,7 @@
 // How busy the node is, and what it turns away.
 
 import { connection, get, poll } from './api.js';
-import { Table, count, definitions, h, pill, put, s } from './dom.js';
+import { Table, count, definitions, h, pill, put, s, update } from './dom.js';
 import { read } from './figures.js';
 import { Trouble } from './ui.js';
 
@@ -60,14 +60,14 @@ export const load = {
       const figures = await read(signal);
       status ??= await get('/v1/status', {}, signal);
       if (!figures) {
-        put(verdict, 'Cannot read this node’s metrics. They are disabled or require a token.');
+        update(verdict, 'Cannot read this node’s metrics. They are disabled or require a token.');
         doors.show([]);
         return;
       }
       kept.push(figures);
       kept.splice(0, kept.length - KEPT);
       const before = kept[kept.length - 2];
-      put(verdict, ...judged(figures, before));
+      update(verdict, ...judged(figures, before));
       for (const { line, value, chart } of cards) {
         const points = values(line, kept);
         const last = points[points.length - 1];
@@ -76,7 +76,7 @@ export const load = {
         put(chart, spark(points));
       }
       doors.show(byDecision(figures, before));
-      put(facts, definitions([
+      update(facts, definitions([
         ['Connections', [...figures.by('tagbahn_connections', 'port')].map(([port, n]) => `${count(n)} on the ${port} port`).join(', ') + `, ${count(figures.value('tagbahn_http_connections'))} on the HTTP port`],
         ['Concurrency limits', [...figures.by('tagbahn_admission_waiting_limit', 'calls')].map(([calls, n]) => `${count(n)} ${calls}`).join(', ')],
         ['Watches', `${count(figures.value('tagbahn_watch_readers'))} watchers of ${count(figures.value('tagbahn_watch_questions'))} queries, ${count(figures.value('tagbahn_http_streams'))} HTTP streams`],
@@ -84,7 +84,10 @@ export const load = {
         ['Anti-entropy', [...figures.by('tagbahn_repair_rounds_total', 'outcome')].map(([outcome, n]) => `${count(n)} rounds ${outcome}`).join(', ')],
         ['On this node', `${status.tags < 0 ? 'unknown' : `${count(status.tags)} entries, ${count(status.instances)} instances`}; replication factor ${status.replicas}`],
       ]));
-    }, problem => trouble.show(problem));
+    }, problem => {
+      trouble.show(problem);
+      verdict.hidden = problem !== null;
+    });
   },
 };
 

@@ -2,9 +2,9 @@
 // The page around the views: which one is shown, how the node is, the search, the keys.
 
 import { connection, get, keepToken, poll, token } from './api.js';
-import { duration, h, icon, pill, put, said } from './dom.js';
+import { duration, h, icon, pill, put, said, update } from './dom.js';
 import { offerNamespaces } from './namespaces.js';
-import { askToken, go, link, route, signInForm } from './ui.js';
+import { askToken, go, guardDialogs, link, route, signInForm } from './ui.js';
 import { MENU, VIEWS, deniedViews, redirect } from './views.js';
 
 const STATUS_MILLIS = 3_000;
@@ -16,6 +16,7 @@ const byId = id => /** @type {HTMLElement} */ (document.getElementById(id));
 const banners = new Map();
 let shown = new AbortController();
 let lostAt = '';
+let nodeId = '';
 
 /**
  * @param {string} name
@@ -94,9 +95,15 @@ async function status() {
   connection.dispatchEvent(new CustomEvent('status', { detail: node }));
   // The style sheet hides the controls that need a missing scope. Without a token they stay, and ask for one.
   document.body.dataset.lacks = token() && node.scopes ? ['register', 'ontology'].filter(each => !node.scopes.includes(each)).join(' ') : '';
-  put(byId('node'), said(node.id), ' ', pill(node.ready ? 'ready' : 'not ready'),
+  nodeId = node.id;
+  update(byId('node'), said(nodeId), ' ', pill(node.ready ? 'ready' : 'not ready'),
     h('small', null, ` ${node.version} · up ${duration(node.uptimeMillis)}`));
   banner('unready', node.ready ? null : ['This node is not ready to serve lookups. Wait, or try another node.']);
+}
+
+function showUnknownStatus() {
+  update(byId('node'), said(nodeId), ' ', pill(lostAt ? 'unreachable' : 'status unknown'));
+  banner('unready', null);
 }
 
 function keys() {
@@ -132,6 +139,7 @@ function connected() {
   connection.addEventListener('lost', () => {
     lostAt ||= new Date().toLocaleTimeString();
     document.body.classList.add('lost');
+    showUnknownStatus();
     banner('gone', [`No connection to the node since ${lostAt}. The data shown may be stale. Reconnecting…`]);
   });
   connection.addEventListener('back', () => {
@@ -150,6 +158,7 @@ for (const group of MENU) {
     group.views.map(each => h('li', null, h('a', { 'data-view': each.id }, icon(each.id), each.title))))));
 }
 keys();
+guardDialogs();
 connected();
 offerNamespaces(/** @type {HTMLSelectElement} */ (byId('namespace')));
 addEventListener('hashchange', () => {
@@ -167,4 +176,4 @@ addEventListener('unhandledrejection', event => {
 });
 show(false);
 void fitMenu();
-void poll(new AbortController().signal, STATUS_MILLIS, status, () => {});
+void poll(new AbortController().signal, STATUS_MILLIS, status, problem => problem && showUnknownStatus());

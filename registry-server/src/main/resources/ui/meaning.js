@@ -5,7 +5,7 @@ import { get } from './api.js';
 import { resolved } from './concepts.js';
 import { h, put, said } from './dom.js';
 import { button, checkbox } from './forms.js';
-import { explanation } from './graph.js';
+import { explanation, sentence } from './graph.js';
 import { plural, relation } from './labels.js';
 import { nullIfRejected } from './service.js';
 import { SortableTable } from './table.js';
@@ -21,18 +21,19 @@ const LIMIT_MAX = 10_000;
  * @param {HTMLElement} root
  * @param {Record<string, string>} question the page's parameters, with the term in `all`
  * @param {AbortSignal} signal
+ * @returns {Promise<boolean>} false if it failed
  */
 export async function explainTerm(root, question, signal, limit = LIMIT) {
   const { all: q, mode = '', near, subjects } = question;
   const kind = terms(q).length >= 3 ? 'statement' : 'concept';
   const asked = kind === 'statement' ? expandedStatement(q) : expanded(q.trim());
   const trouble = new Trouble();
-  put(root, trouble.element);
   try {
     // The node rejects a service name or a plain tag, which matches only itself.
     /** @type {{ matches: Match[] } | null} */
     const found = await get('/v1/matches', { [kind]: asked, mode, near, subjects, explain: true, limit }, signal)
       .catch(error => (error.type === 'no-peers-available' ? { matches: [] } : nullIfRejected(error)));
+    put(root);
     if (found) {
       put(root, h('h2', null, plural(found.matches.length, 'matching tag')),
         found.matches.length > 0 && show(await resolved(asked, signal), found.matches),
@@ -42,8 +43,13 @@ export async function explainTerm(root, question, signal, limit = LIMIT) {
     }
     root.append(h('p', null, h('a', { href: link('changes', { what: found ? kind : 'tag', q, mode }) }, 'Watch this query')));
   } catch (error) {
-    trouble.show(signal.aborted ? null : error);
+    if (!signal.aborted) {
+      put(root, trouble.element);
+      trouble.show(error);
+    }
+    return false;
   }
+  return true;
 }
 
 /**
@@ -52,12 +58,15 @@ export async function explainTerm(root, question, signal, limit = LIMIT) {
  */
 function show(asked, matches) {
   const drawing = h('div', { class: 'drawing' });
+  const summary = h('p');
   const why = h('ol', { class: 'why' });
   /** @type {Match | null} */
   let chosen = null;
   const draw = () => {
     const drawn = explanation(asked, chosen ? [chosen] : matches);
     put(drawing, drawn.svg, drawn.left > 0 && h('p', { class: 'note' }, `${drawn.left} more matches are not drawn. Select “why” in the table to see one.`));
+    drawing.classList.toggle('explanation', chosen !== null); // on a phone, the sentence replaces it
+    put(summary, chosen && said(sentence(chosen)));
     put(why, ...(chosen?.explanation ?? []).map(each => h('li', null, axiom(each))));
     for (const button of table.element.querySelectorAll('button[data-why]')) {
       button.setAttribute('aria-pressed', String(button.getAttribute('data-why') === chosen?.tag));
@@ -71,11 +80,12 @@ function show(asked, matches) {
     { head: 'Why', cell: each => button('why', () => {
       chosen = chosen === each ? null : each;
       draw();
+      summary.scrollIntoView({ block: 'nearest' });
     }, { 'data-why': each.tag, 'aria-label': 'Why ' + each.tag }) },
   ], each => each.tag, '');
   table.show(matches);
   draw();
-  return [drawing, why, table.element];
+  return [drawing, summary, why, table.element];
 }
 
 /** @param {string} text */

@@ -1,22 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 // The query page: terms and filters, ranked results, and why each instance matches. Without a query, it lists names and tags.
 
-import { address, get, namespace } from './api.js';
+import { DEFAULT_NAMESPACE, address, get, namespace, poll } from './api.js';
 import { resolved } from './concepts.js';
-import { field, h, pill, put, said, select } from './dom.js';
-import { autocomplete, button, checkbox, form, input, newId, suggestTerms } from './forms.js';
-import { explanation } from './graph.js';
+import { count, field, h, pill, put, said, select, update } from './dom.js';
+import { autocomplete, button, checkbox, form, input, newId, restartable, suggestTerms } from './forms.js';
+import { explanation, sentence } from './graph.js';
 import { instanceButton } from './instances.js';
 import { PLACE_COLUMNS, plural, relation } from './labels.js';
 import { explainTerm } from './meaning.js';
 import { fallbackNote } from './namespaces.js';
 import { SortableTable } from './table.js';
 import { tags } from './tags.js';
-import { expandedTag, keepPrefixes, prefixText, shortTag } from './terms.js';
+import { bare, expandedTerm, keepPrefixes, prefixText, shortTag } from './terms.js';
 import { Trouble, degradedNote, dialog, go, link } from './ui.js';
 
-const LIMIT = 100;
+const PAGE = 100;
+const POLL_MILLIS = 5_000;
 const METADATA = 'metadata.';
+
+/** A SPARQL query from its keyword on. A pasted one has lost its line breaks, so its comments cannot be told from the rest. */
+const SPARQL = /\b(?:SELECT(?: +(?:DISTINCT|REDUCED))? *[?$*(]|(?:ASK|CONSTRUCT)(?: +WHERE)? *(?=\{))[^{]*\{.*\}.*/is;
 
 /** @type {Choices} */
 const TERM_KINDS = [['all', 'Must have'], ['any', 'At least one of'], ['not', 'Must not have'], ['prefer', 'Prefer']];
@@ -45,23 +49,24 @@ export const query = {
       why: params.get('why') ?? '',
       substitutes: params.get('substitutes') === 'true' ? 'true' : '',
     };
-    const results = h('div', { 'aria-live': 'polite' });
+    const results = h('div');
     root.append(builder(conditions, options, signal), results);
     if (conditions.length === 0) {
       put(results, h('p', { class: 'empty' }, 'A term is a concept, a service name, a plain tag or a statement. In a statement, “*” matches anything.'));
       tags.show(root, params, signal);
       return;
     }
+    const sparql = conditions.map(([, value]) => SPARQL.exec(value)?.[0]).find(Boolean);
+    if (sparql) {
+      put(results, h('div', { role: 'alert' }, sparqlAdvice(sparql)));
+      return;
+    }
     /** @type {Record<string, string[]>} */
     const parameters = Object.fromEntries(Object.entries(options).map(([name, value]) => [name, [value]]));
     for (const [name, value] of conditions) {
-      (parameters[name] ??= []).push(isTerm(name) ? expandedTag(value) : value);
+      (parameters[name] ??= []).push(isTerm(name) ? expandedTerm(value) : value);
     }
-    void run(parameters, results, signal).then(async succeeded => {
-      if (succeeded && !signal.aborted && conditions.length === 1 && params.has('all')) {
-        await explainTerm(results.appendChild(h('section')), Object.fromEntries(params), signal);
-      }
-    });
+    showResults(results, parameters, conditions.length === 1 && params.has('all') ? Object.fromEntries(params) : null, signal);
   },
 };
 
@@ -129,40 +134,101 @@ function builder(conditions, options, signal) {
 }
 
 /**
- * @param {Record<string, string[]>} parameters
- * @param {HTMLElement} results
- * @param {AbortSignal} signal
+ * Says how to run a SPARQL query, which this page cannot do.
+ * @param {string} text the query from its keyword on
  */
-async function run(parameters, results, signal) {
-  put(results, h('p', { class: 'empty' }, 'Searching…'));
-  /** @type {QueryResult} */
-  let result;
-  try {
-    result = await get('/v1/query', { ...parameters, explain: true, limit: LIMIT }, signal);
-  } catch (error) {
-    if (!signal.aborted) {
-      const trouble = new Trouble();
-      put(results, trouble.element);
-      trouble.show(error);
-    }
-    return false;
+function sparqlAdvice(text) {
+  const variables = [...text.replace(/<[^<>\s]*>|"[^"]*"/g, '').matchAll(/[?$](\w+)/g)].map(each => each[1]);
+  if (!variables.includes('provider')) {
+    return [h('p', null, 'This is SPARQL, which this page does not run. For a report, send it to ', said(address('/v1/sparql', { ns: namespace() }), 'code'),
+      '. A query that chooses hosts must select ?provider.')];
   }
-  const rank = (/** @type {Ranked} */ each) => result.instances.indexOf(each) + 1;
-  const table = new SortableTable('Results', [
+  // A variable that occurs only once probably gets its value from the caller.
+  const unbound = variables.filter(name => variables.indexOf(name) === variables.lastIndexOf(name) && !/^(provider$|any|_)/.test(name));
+  const flags = [...unbound.map(name => `--bind ${name}=VALUE`), ...namespace() === DEFAULT_NAMESPACE ? [] : ['--namespace ' + namespace()]];
+  return [h('p', null, 'This is a SPARQL selector. It runs in the caller, so this page cannot run it. Save it as selector.rq, and run:'),
+    h('pre', { tabindex: 0 }, ['tagbahn discover --sparql selector.rq', ...flags].join(' '))];
+}
+
+/**
+ * @param {() => Ranked[]} ranking the instances in their current order
+ * @param {AbortSignal} signal
+ * @param {() => void} changed
+ */
+function resultTable(ranking, signal, changed) {
+  const rank = (/** @type {Ranked} */ each) => ranking().indexOf(each) + 1;
+  return new SortableTable('Results', [
     { head: 'Rank', cell: each => [rank(each), each.score !== undefined && h('small', { class: 'whole' }, 'score ' + each.score.toFixed(2))], sort: rank },
-    { head: 'Instance', cell: each => [instanceButton(each, signal), ' ', each.substitute && pill('substitute')], sort: each => each.id },
+    { head: 'Instance', cell: each => [instanceButton(each, signal, changed), ' ', each.substitute && pill('substitute')], sort: each => each.id },
     { head: 'Service', cell: each => said(each.service), sort: each => each.service },
     ...PLACE_COLUMNS,
     { head: 'Matches', cell: each => h('ul', { class: 'plain' }, each.matches.map(match => h('li', null, describe(match),
       match.share !== undefined && h('small', null, ' adds ' + match.share.toFixed(2))))) },
-    { head: 'Why', cell: each => button('why', () => void explain(each, signal), { class: 'link', 'aria-label': 'Why ' + each.id }) },
+    {
+      head: 'Why',
+      cell: each => button('why', () => explain(each, signal), { class: 'link', 'aria-label': 'Why ' + each.id }),
+      mark: each => JSON.stringify(each.matches),
+    },
   ], each => each.id, 'No available instance matches.');
-  table.show(result.instances);
-  put(results, h('h2', null, plural(result.total, 'instance') + (result.total > LIMIT ? `, the best ${LIMIT} shown` : '')),
-    h('p', null, fallbackNote(result.instances)), result.degraded && h('p', { class: 'note' }, said(degradedNote(result.degradedReason))),
-    result.diagnostics.length > 0 && h('ul', { 'aria-label': 'Diagnostics' }, result.diagnostics.map(each => h('li', null, said(each)))), table.element,
-    h('p', { class: 'note' }, 'Over HTTP: ', said(address('/v1/query', { ...parameters, ns: namespace() }), 'code')));
-  return true;
+}
+
+/**
+ * Shows the result of a query, and keeps it current.
+ * @param {HTMLElement} root
+ * @param {Record<string, string[]>} parameters
+ * @param {Record<string, string> | null} single the page's parameters if they have only one term, whose tags are then explained
+ * @param {AbortSignal} signal
+ */
+function showResults(root, parameters, single, signal) {
+  const trouble = new Trouble();
+  const summary = h('div', { 'aria-live': 'polite' }, h('p', { class: 'empty loading' }, 'Searching…'));
+  const meaning = h('section');
+  /** @type {Ranked[]} */
+  let ranking = [];
+  let limit = PAGE;
+  let explained = '';
+  const table = resultTable(() => ranking, signal, () => reload());
+  const more = button('More', () => {
+    limit += PAGE;
+    reload();
+  }, { class: 'more', hidden: true });
+  const refresh = async (/** @type {AbortSignal} */ own) => {
+    /** @type {QueryResult} */
+    const result = await get('/v1/query', { ...parameters, explain: true, limit }, own);
+    const notes = await namesakeNotes(result.instances, own);
+    own.throwIfAborted();
+    ranking = result.instances;
+    table.show(ranking);
+    more.hidden = result.total <= limit;
+    update(summary, h('h2', null, plural(result.total, 'instance') + (more.hidden ? '' : `, the best ${count(limit)} shown`)),
+      h('p', null, fallbackNote(ranking)), notes, result.degraded && h('p', { class: 'note' }, said(degradedNote(result.degradedReason))),
+      result.diagnostics.length > 0 && h('ul', { 'aria-label': 'Diagnostics' }, result.diagnostics.map(each => h('li', null, said(each)))));
+    if (!table.element.isConnected) {
+      root.append(table.element, more, h('p', { class: 'note' }, 'Over HTTP: ', said(address('/v1/query', { ...parameters, ns: namespace() }), 'code')), meaning);
+    }
+    // Explaining the same matches again would forget which of them the user has selected.
+    const mark = JSON.stringify([result.total, ranking.map(each => JSON.stringify([each.id, each.matches])).sort()]);
+    if (single && mark !== explained) {
+      explained = await explainTerm(meaning, single, signal) ? mark : '';
+    }
+  };
+  const reload = restartable(signal, own => poll(own, POLL_MILLIS, () => refresh(own), problem => trouble.show(problem)));
+  put(root, trouble.element, summary);
+  reload();
+}
+
+/**
+ * Points out each term that is a concept, and has also matched as a service's name or a plain tag.
+ * @param {Ranked[]} instances
+ * @param {AbortSignal} signal
+ */
+async function namesakeNotes(instances, signal) {
+  const words = new Set(instances.flatMap(each => each.matches).filter(({ term, tag }) => term === tag && !/[:\s]/.test(term)).map(each => each.term));
+  return Promise.all([...words].map(async word => {
+    const concept = bare(await resolved(word, signal));
+    return concept !== word && h('p', { class: 'note' }, '“', said(word), '” is a concept, and also the name of a service or a tag. This list has the instances of both. ',
+      h('a', { href: link('concepts', { concept }) }, 'Show only those of the concept'), '.');
+  }));
 }
 
 /** @param {TermMatch} match */
@@ -179,8 +245,8 @@ function describe({ term, tag, degree, ancestor }) {
  */
 async function explain(instance, signal) {
   const sections = await Promise.all(instance.matches.map(async match => h('section', null, h('h3', null, describe(match)),
-    match.explanation?.length ? h('div', { class: 'drawing' }, explanation(await resolved(match.term, signal), [match]).svg)
-      : h('p', { class: 'note' }, 'The instance is registered with this name or tag.'))));
+    h('p', null, said(sentence(match))),
+    match.explanation?.length ? h('div', { class: 'drawing explanation' }, explanation(await resolved(match.term, signal), [match]).svg) : null)));
   if (!signal.aborted) {
     const open = dialog('Why ' + instance.id + ' matches', sections, 'wide');
     signal.addEventListener('abort', () => open.close());

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialogs that register and deregister an instance.
 
-import { call } from './api.js';
+import { Problem, call } from './api.js';
 import { harmWarning } from './callers.js';
 import { field, h, said, select } from './dom.js';
 import { autocomplete, button, checkbox, input, newId, suggestServices } from './forms.js';
@@ -17,6 +17,31 @@ const MILLIS_PER_MINUTE = 60_000;
  */
 export function registerButton(service, signal, changed) {
   return button('Register…', () => openDialog(service, signal, changed), { class: 'main', 'data-needs': 'register' });
+}
+
+/**
+ * Returns the id that the node gives to a registration without one.
+ * @param {{ service: string, host: string, port: number }} registration
+ */
+function defaultId({ service, host, port }) {
+  const url = 'http://' + (host.includes(':') && !host.startsWith('[') ? `[${host}]` : host);
+  return `${service}/${URL.canParse(url) ? new URL(url).hostname : host}:${port}`;
+}
+
+/**
+ * Returns the registration that has an id. An invalid id is left for the registration to report.
+ * @param {string} id
+ * @returns {Promise<Registration | null>}
+ */
+async function find(id) {
+  try {
+    return await call('GET', '/v1/instances/-', { query: { id } });
+  } catch (error) {
+    if (error instanceof Problem && [400, 404].includes(error.status)) {
+      return null;
+    }
+    throw error;
+  }
 }
 
 /**
@@ -52,9 +77,18 @@ function openDialog(initialService, signal, changed) {
     check: check.value ? { kind: check.value, path: path.disabled ? undefined : path.value } : undefined,
     ...minutes.disabled ? { persistent: true } : { leaseMillis: minutes.valueAsNumber * MILLIS_PER_MINUTE },
   });
+  let warnedOf = '';
   const act = async () => {
+    const json = registration();
+    const existing = await find(json.id ?? defaultId(json));
+    if (existing && existing.id !== warnedOf) {
+      warnedOf = existing.id;
+      throw new Problem(409, { title: 'Nothing was changed',
+        detail: `A ${existing.persistent ? 'persistent' : 'running'} instance of ${existing.service} already has the id ${existing.id}, and would lose `
+          + 'its address, tags and description. Choose another id, or confirm again to replace it.' });
+    }
     /** @type {Grant} */
-    const grant = await call('POST', '/v1/instances', { json: registration() });
+    const grant = await call('POST', '/v1/instances', { json });
     changed();
     return [`Registered ${grant.instanceId}.`, ...grant.warnings.map(each => each.message)].join(' ');
   };

@@ -2,7 +2,7 @@
 // The top of a service's page: the concepts that it offers, why it was lost, and where lookups go while it is unavailable.
 
 import { Problem, get, namespace } from './api.js';
-import { h, put, said } from './dom.js';
+import { h, put, said, update } from './dom.js';
 import { fallbackNote } from './namespaces.js';
 import { link } from './ui.js';
 
@@ -20,19 +20,19 @@ export function serviceSummary(service, signal) {
   let shown = '';
 
   /** @param {Registration[]} instances */
-  const update = async instances => {
+  const refresh = async instances => {
     /** @type {Summary | null} */
     const found = await get('/v1/summary', { search: service, concepts: true, limit: SEARCH_LIMIT }, signal).catch(nullIfRejected);
     const listed = found?.services.find(each => each.name === service);
-    put(loss, listed?.lost && lossNote(listed.lost));
+    update(loss, listed?.lost && lossNote(listed.lost));
     if (shown !== JSON.stringify(listed?.concepts)) {
       shown = JSON.stringify(listed?.concepts);
       put(concepts, listed && 'Concepts: ', listed?.concepts?.length === 0 && 'none', listed?.concepts?.map(conceptChip));
     }
     const isAvailable = instances.some(each => each.status === 'UP' && each.weight > 0);
-    put(fallback, !isAvailable && fallbackNote(await lookUp(service, namespace(), signal)));
+    update(fallback, !isAvailable && fallbackNote(await lookUp(service, namespace(), signal)));
   };
-  return { element: h('div', null, loss, concepts, fallback), update };
+  return { element: h('div', null, loss, concepts, fallback), refresh };
 }
 
 /**

@@ -2,18 +2,19 @@
 // The first page: what needs attention, and all services with their numbers of instances by health, those that are down first.
 
 import { get, poll } from './api.js';
-import { count, field, h, pill, put, said } from './dom.js';
+import { count, field, h, pill, put, said, update } from './dom.js';
 import { form, input, remember, restartable, whenTyped } from './forms.js';
-import { instances } from './instances.js';
+import { declaredStatus } from './labels.js';
 import { departedOverrides } from './overrides.js';
 import { problems } from './problems.js';
 import { registerButton } from './register.js';
-import { conceptChip } from './service.js';
+import { conceptChip, nullIfRejected } from './service.js';
 import { SortableTable } from './table.js';
 import { Paged, Trouble, degradedNote, link } from './ui.js';
 
 const POLL_MILLIS = 5_000;
 const PAGE = 100;
+const FAILING_MAX = 1_000;
 const CONCEPTS_SHOWN_MAX = 3;
 
 /**
@@ -57,9 +58,12 @@ const COLUMNS = [
 export const services = {
   id: 'services',
   title: 'Services',
-  show(root, params, signal) {
+  async show(root, params, signal) {
     if (['service', 'instance', 'status', 'zone'].some(name => params.has(name))) {
-      instances.show(root, params, signal);
+      const { instances } = await import('./instances.js'); // the first page does not need it
+      if (!signal.aborted) {
+        instances.show(root, params, signal);
+      }
       return;
     }
     let sort = COLUMNS.some(each => each.order === params.get('sort')?.replace(/^-/, '')) ? params.get('sort') ?? '' : '';
@@ -83,7 +87,8 @@ export const services = {
       const paged = new Paged(async cursor => {
         /** @type {Summary} */
         const page = await get('/v1/summary', { search: text, sort, concepts: true, limit: PAGE, cursor }, own);
-        put(totals, cards(page));
+        await countFailingTwice(page, text, own);
+        update(totals, cards(page));
         degraded.hidden = !page.degraded;
         put(degraded, degradedNote(page.degradedReason));
         return { items: page.services, next: page.nextCursor };
@@ -97,6 +102,25 @@ export const services = {
     reload();
   },
 };
+
+/**
+ * The node counts a failing instance only as failing. This also counts it as draining or out of service, if it is.
+ * @param {Summary} summary
+ * @param {string} search
+ * @param {AbortSignal} signal
+ */
+async function countFailingTwice({ counts, services: listed }, search, signal) {
+  /** @type {Registrations | null} */
+  const found = counts.failing > 0 ? await get('/v1/instances', { failing: true, limit: FAILING_MAX }, signal).catch(nullIfRejected) : null;
+  for (const instance of found?.instances ?? []) {
+    const declared = declaredStatus(instance);
+    if (declared !== 'UP' && instance.service.toLowerCase().includes(search.toLowerCase())) {
+      for (const each of [counts, ...listed.filter(({ name }) => name === instance.service).map(service => service.counts)]) {
+        each[declared === 'DRAINING' ? 'draining' : 'outOfService']++;
+      }
+    }
+  }
+}
 
 /** @param {Summary} summary */
 function cards({ total, counts }) {

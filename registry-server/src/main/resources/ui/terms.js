@@ -4,9 +4,13 @@
 import { keptPrefixes } from './kept.js';
 
 const TYPE = 'http://www.w3.org/1999/02/22-rdf-syntax-ns#type';
+const XSD = 'http://www.w3.org/2001/XMLSchema#';
 
 /** A literal that Turtle writes without quotes. */
 const UNQUOTED = /^"(?:(-?\d+)"\^\^xsd:integer|(-?\d+\.\d+)"\^\^xsd:decimal|(true|false)"\^\^xsd:boolean)$/;
+
+/** The same as a user types it, with the name of its datatype. */
+const TYPED_UNQUOTED = /^(?:(?<integer>[+-]?\d+)|(?<decimal>[+-]?\d*\.\d+)|(?<boolean>true|false))$/;
 
 const UNNAMED_PROVIDER = /^urn:tagbahn:provider(?:-r(.*))?$/;
 
@@ -18,7 +22,7 @@ const KNOWN = [
   ['rdf', 'http://www.w3.org/1999/02/22-rdf-syntax-ns#'],
   ['rdfs', 'http://www.w3.org/2000/01/rdf-schema#'],
   ['owl', 'http://www.w3.org/2002/07/owl#'],
-  ['xsd', 'http://www.w3.org/2001/XMLSchema#'],
+  ['xsd', XSD],
   ['skos', 'http://www.w3.org/2004/02/skos/core#'],
 ];
 
@@ -62,7 +66,10 @@ export function terms(text) {
  * @returns {string}
  */
 export function expanded(term) {
-  if (/^[<"*]/.test(term) || term.startsWith('_:')) {
+  if (term.startsWith('"')) {
+    return term.replace(/(?<="\^\^)[^<"]+$/, expanded);
+  }
+  if (/^[<*]/.test(term) || term.startsWith('_:')) {
     return term;
   }
   for (const [prefix, iri] of prefixes()) {
@@ -75,18 +82,38 @@ export function expanded(term) {
 
 /**
  * @param {string} text
+ * @param {(term: string) => string} expand
  * @returns {string} with a dot at its end gone
  */
-export function expandedStatement(text) {
+function statement(text, expand) {
   const parts = terms(text.trim().replace(/\s\.$/, ''));
-  return parts.map((each, i) => (i === 1 && each === 'a' ? '<' + TYPE + '>' : expanded(each))).join(' ');
+  const full = parts.map((each, i) => (i === 1 && each === 'a' ? '<' + TYPE + '>' : expand(each)));
+  const datatype = Object.entries(TYPED_UNQUOTED.exec(parts[2])?.groups ?? {}).find(([, value]) => value)?.[0];
+  // Three plain words may be a plain tag.
+  if (datatype && parts[1] !== 'a' && full[1].startsWith('<')) {
+    full[2] = `"${parts[2]}"^^<${XSD}${datatype}>`;
+  }
+  return full.join(' ');
+}
+
+/**
+ * Expands the statement of a query. It leaves unknown prefixes to the node, which knows those of the ontologies.
+ * @param {string} text
+ */
+export function expandedStatement(text) {
+  return statement(text, term => (/^(?!urn:)[\w-]+:[\w.-]+$/.test(term) && expanded(term) === `<${term}>` ? term : expanded(term)));
+}
+
+/** @param {string} text a term of a query */
+export function expandedTerm(text) {
+  return terms(text).length >= 3 ? expandedStatement(text) : expandedTag(text);
 }
 
 /** @param {string} text a name, a concept or a statement */
 export function expandedTag(text) {
   const trimmed = text.trim();
   if (terms(trimmed).length >= 3) {
-    return expandedStatement(trimmed);
+    return statement(trimmed, expanded);
   }
   const term = expanded(trimmed);
   return term.startsWith('<') && term.endsWith('>') ? term.slice(1, -1) : trimmed;

@@ -2,7 +2,7 @@
 // A tree of concepts that loads each level when it is opened. It follows the ARIA tree pattern.
 
 import { get } from './api.js';
-import { count, h, put, said } from './dom.js';
+import { count, h, put, said, update } from './dom.js';
 import { plural } from './labels.js';
 
 const PAGE = 100;
@@ -98,7 +98,7 @@ class Item {
   show(concept) {
     this.concept = concept;
     const { name, label, instances, childCount } = concept;
-    put(this.text, said(name),
+    update(this.text, said(name),
       instances !== undefined && h('span', { class: instances > 0 ? 'pill up' : 'pill', role: 'img', 'aria-label': plural(instances, 'instance') }, count(instances)),
       label && label !== name ? h('small', null, said(label)) : null);
     if (childCount === 0) {

@@ -2,7 +2,7 @@
 // What several views share: problems, dialogs, things that are told.
 
 import { DEFAULT_NAMESPACE, Problem, keepToken, namespace } from './api.js';
-import { field, h, put } from './dom.js';
+import { field, h, put, update } from './dom.js';
 
 /**
  * @typedef {object} View
@@ -20,7 +20,15 @@ import { field, h, put } from './dom.js';
 export function words(problem) {
   const at = problem.field ? problem.field + ': ' : '';
   const wait = problem.retryAfterMillis ? ` (retrying in ${Math.ceil(problem.retryAfterMillis / 1000)} s)` : '';
-  return `${problem.title}. ${at}${problem.message}${wait}`;
+  return `${problem.title}. ${at}${withoutFlags(problem.message)}${wait}`;
+}
+
+/**
+ * Removes the node's advice to pass a flag, which only the command line has.
+ * @param {string} text
+ */
+export function withoutFlags(text) {
+  return text.replace(/, and then pass its name to --[\w-]+|(?<=\.) (?:To|If) [^.]*\bpass [^.]*--[^.]*\./g, '');
 }
 
 /**
@@ -35,7 +43,7 @@ export function degradedNote(reason) {
     : 'Results may be incomplete: some nodes did not respond or are not up to date.';
 }
 
-/** A place where problems show, and go. */
+/** A place where problems show, and go. While it shows one, the style sheet marks the tables after it as outdated. */
 export class Trouble {
   constructor() {
     this.element = h('div', { class: 'trouble', role: 'alert', hidden: true });
@@ -52,7 +60,7 @@ export class Trouble {
       throw error;
     }
     const needsToken = error.status === 401 || error.status === 403;
-    put(this.element, h('bdi', null, words(error)), needsToken && h('button', { type: 'button', click: () => void askToken() }, 'Sign in…'));
+    update(this.element, h('bdi', null, words(error)), needsToken && h('button', { type: 'button', click: () => void askToken() }, 'Sign in…'));
   }
 }
 
@@ -87,15 +95,36 @@ export function dialog(title, content, kind) {
       before.focus();
     }
   });
-  // A click beside it closes it as well.
+  // A click beside it closes it as well, unless that would lose a form. Events on its padding have the same target.
+  const isBeside = (/** @type {MouseEvent} */ { target, x, y }) => {
+    const { left, right, top, bottom } = element.getBoundingClientRect();
+    return target === element && (x < left || x > right || y < top || y > bottom);
+  };
+  let beganBeside = false;
+  element.addEventListener('pointerdown', event => { beganBeside = isBeside(event); });
   element.addEventListener('click', event => {
-    if (event.target === element) {
+    if (beganBeside && isBeside(event) && !element.querySelector('form')) {
       element.close();
     }
   });
   document.body.append(element);
   element.showModal();
   return element;
+}
+
+/** Drops the second click of a double click if the first has opened, closed or confirmed a dialog. */
+export function guardDialogs() {
+  /** @type {Element | undefined} */
+  let atFirstClick;
+  document.addEventListener('click', event => {
+    const top = [...document.querySelectorAll('dialog[open]')].at(-1);
+    if (event.detail <= 1) {
+      atFirstClick = top;
+    } else if (top !== atFirstClick || /** @type {Element} */ (event.target).closest('dialog button.main')) {
+      event.preventDefault();
+      event.stopPropagation();
+    }
+  }, { capture: true });
 }
 
 /** @param {() => void} [submitted] */
@@ -106,8 +135,13 @@ export function signInForm(submitted) {
     submitted?.();
     keepToken(input.value.trim());
   };
+  // A browser may choose http by itself, so the address does not show that the user wants it.
+  const consent = !window.isSecureContext && h('div', { class: 'field check' },
+    h('input', { id: input.id + '-unencrypted', type: 'checkbox', required: true }),
+    h('label', { for: input.id + '-unencrypted' }, 'This page does not use HTTPS, so others on the network could read the token. Send it anyway.'));
   return h('form', { class: 'sign-in', submit },
     field('Token', input, 'Stored only in this tab, until you close it. “tagbahn token bootstrap” creates a cluster’s first token.'),
+    consent,
     h('div', { class: 'buttons' }, h('button', { class: 'main' }, 'Sign in')));
 }
 

@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import io.tagbahn.cli.console.TerminalText;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.Secrets;
 import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -76,7 +77,7 @@ final class Logging {
         @Override
         public void publish(LogRecord entry) {
             if (isLoggable(entry)) {
-                err.print(getFormatter().format(entry));
+                err.print(Secrets.redact(getFormatter().format(entry)));
             }
         }
 
@@ -149,7 +150,7 @@ final class Logging {
     static String stackTrace(Throwable thrown) {
         StringWriter trace = new StringWriter();
         thrown.printStackTrace(new PrintWriter(trace));
-        return trace.toString();
+        return Secrets.redact(trace.toString());
     }
 
     /** Returns the SLF4J name of a level, since the code logs through SLF4J. */

@@ -212,7 +212,7 @@ final class Tagbahn {
         command.registerConverter(HostPort.class, Converters::hostPort);
         command.registerConverter(Duration.class, Converters::duration);
         command.registerConverter(Path.class, Converters::path);
-        // Java 17 crashes while it writes the class archive if one class has the same picocli lambda twice.
+        // A JVM can crash while it writes the class archive if one class has the same picocli lambda twice.
         CommandLine.ITypeConverter<Integer> integer = Converters::integer;
         CommandLine.ITypeConverter<Long> longInteger = Converters::longInteger;
         command.registerConverter(int.class, integer);

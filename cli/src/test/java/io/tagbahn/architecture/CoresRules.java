@@ -6,6 +6,7 @@ import static io.tagbahn.architecture.Packages.ACCESS;
 import static io.tagbahn.architecture.Packages.ADMISSION;
 import static io.tagbahn.architecture.Packages.CACHE;
 import static io.tagbahn.architecture.Packages.CALLS;
+import static io.tagbahn.architecture.Packages.CALLS_INTERNAL;
 import static io.tagbahn.architecture.Packages.CLUSTER;
 import static io.tagbahn.architecture.Packages.EDGE;
 import static io.tagbahn.architecture.Packages.FEATURE_REPLICATION;
@@ -122,13 +123,13 @@ final class CoresRules {
             .should()
             .accessTargetWhere(ambient());
 
-    // Exceptions: Caller is the composition root, and Here reads the process's location from its environment.
+    // Exceptions: CallerRuntime is the composition root, and Here reads the process's location from its environment.
     @ArchTest
     static final ArchRule callsAreGivenTimeAndRandomness = noClasses()
             .that()
-            .resideInAPackage(CALLS)
+            .resideInAnyPackage(CALLS, CALLS_INTERNAL)
             .and()
-            .haveNameNotMatching("io\\.tagbahn\\.client\\.calls\\.(Caller|Here)")
+            .haveNameNotMatching(".*\\.calls\\.(CallerRuntime|Here)")
             .should()
             .accessTargetWhere(ambient());
 

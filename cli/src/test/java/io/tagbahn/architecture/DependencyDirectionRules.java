@@ -2,9 +2,14 @@
 package io.tagbahn.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.containAnyFieldsThat;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasType.Predicates.rawType;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -14,6 +19,7 @@ import static io.tagbahn.architecture.Packages.ANNOTATION;
 import static io.tagbahn.architecture.Packages.BENCH;
 import static io.tagbahn.architecture.Packages.CACHE;
 import static io.tagbahn.architecture.Packages.CALLS;
+import static io.tagbahn.architecture.Packages.CALLS_INTERNAL;
 import static io.tagbahn.architecture.Packages.CLI;
 import static io.tagbahn.architecture.Packages.CLIENT;
 import static io.tagbahn.architecture.Packages.CLIENT_INTERNAL;
@@ -47,6 +53,7 @@ import static io.tagbahn.architecture.Packages.ROUTER;
 import static io.tagbahn.architecture.Packages.RPC;
 import static io.tagbahn.architecture.Packages.SECURITY;
 import static io.tagbahn.architecture.Packages.SEMANTICS;
+import static io.tagbahn.architecture.Packages.SEMANTICS_INTERNAL;
 import static io.tagbahn.architecture.Packages.SERVER;
 import static io.tagbahn.architecture.Packages.SERVICE;
 import static io.tagbahn.architecture.Packages.SPARQL_EDGE;
@@ -62,10 +69,13 @@ import static io.tagbahn.architecture.Packages.YAML;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
-import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.SemanticCopy;
-import io.tagbahn.client.SemanticIndex;
+import io.tagbahn.client.internal.runtime.ClientRuntime;
+import io.tagbahn.client.internal.runtime.CopyRuntime;
 import io.tagbahn.model.Backoff;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.Description;
+import io.tagbahn.semantics.OntologyReader;
+import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.health.probe.Prober;
 import io.tagbahn.server.node.InvalidConfig;
@@ -92,14 +102,14 @@ final class DependencyDirectionRules {
             .resideInAnyPackage(MODEL, ANNOTATION, "java..", "org.jspecify..");
 
     @ArchTest
-    static final ArchRule textDependsOnTheJdkOnly = classes()
+    static final ArchRule textDependsOnCommonsIoOnly = classes()
             .that()
             .resideInAPackage(TEXT)
             .and()
             .resideOutsideOfPackage(YAML)
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage(TEXT, ANNOTATION, "java..", "org.jspecify..");
+            .resideInAnyPackage(TEXT, ANNOTATION, "java..", "org.apache.commons.io..", "org.jspecify..");
 
     @ArchTest
     static final ArchRule yamlReaderDependsOnSnakeYamlOnly = classes()
@@ -181,35 +191,56 @@ final class DependencyDirectionRules {
     @ArchTest
     static final ArchRule clientImplementationDependsDownwards = downwards(
             "io.tagbahn.client.internal",
-            List.of(Set.of("inference"), Set.of("watches"), Set.of("cache", "leases"), Set.of("transport")));
+            List.of(
+                    Set.of("calls"),
+                    Set.of("runtime"),
+                    Set.of("inference"),
+                    Set.of("hosts", "watches"),
+                    Set.of("cache", "leases"),
+                    Set.of("transport", "config")));
 
-    // Settings, results and listeners are public API and cannot leave their package, so the implementation uses them
-    // there.
+    // Settings, results and listeners are public API and cannot leave their package, so the engine uses them there.
     @ArchTest
-    static final ArchRule clientImplementationDoesNotKnowItsEntryPoints = noClasses()
+    static final ArchRule clientEngineDoesNotKnowTheClassesThatWrapIt = noClasses()
             .that()
             .resideInAPackage(CLIENT_INTERNAL)
             .should()
-            .dependOnClassesThat(belongToAnyOf(RegistryClient.class, SemanticCopy.class, SemanticIndex.class));
+            .dependOnClassesThat(resideOutsideOfPackage(CLIENT_INTERNAL)
+                    .and(belongTo(containAnyFieldsThat(rawType(resideInAPackage(CLIENT_INTERNAL))))));
+
+    // The engine of semantics likewise uses queries, ontologies and limits.
+    @ArchTest
+    static final ArchRule semanticsEngineDoesNotKnowTheClassesThatWrapIt = noClasses()
+            .that()
+            .resideInAPackage(SEMANTICS_INTERNAL)
+            .should()
+            .dependOnClassesThat(
+                    belongToAnyOf(Closure.class, Description.class, OntologyReader.class, Reasoning.class));
 
     @ArchTest
-    static final ArchRule onlyTheClientUsesItsImplementation = noClasses()
+    static final ArchRule onlyTheClientUsesTheLowerLayersOfItsEngine = noClasses()
             .that()
             .resideOutsideOfPackages("io.tagbahn.client", CLIENT_INTERNAL)
             .should()
-            .dependOnClassesThat()
-            .resideInAPackage(CLIENT_INTERNAL);
+            .dependOnClassesThat(resideInAPackage(CLIENT_INTERNAL)
+                    .and(resideOutsideOfPackage("io.tagbahn.client.internal.[calls|runtime|hosts|config]")));
 
-    // client.calls uses the client like any application does.
+    @ArchTest
+    static final ArchRule callersAndLibrariesReachTheEngineThroughItsInterfaces = noClasses()
+            .that()
+            .resideOutsideOfPackages("io.tagbahn.client", "io.tagbahn.client.internal.runtime")
+            .should()
+            .dependOnClassesThat(belongToAnyOf(ClientRuntime.class, CopyRuntime.class));
+
     @ArchTest
     static final ArchRule clientDoesNotKnowTheCallsBuiltOnIt = noClasses()
             .that()
             .resideInAPackage(CLIENT)
             .and()
-            .resideOutsideOfPackage(CALLS)
+            .resideOutsideOfPackages(CALLS, CALLS_INTERNAL)
             .should()
             .dependOnClassesThat()
-            .resideInAPackage(CALLS);
+            .resideInAnyPackage(CALLS, CALLS_INTERNAL);
 
     @ArchTest
     static final ArchRule serverDoesNotKnowTheClient = noClasses()
@@ -543,13 +574,14 @@ final class DependencyDirectionRules {
     static final ArchRule nothingDependsOnTheLab =
             noClasses().should().dependOnClassesThat().resideInAPackage(LAB);
 
-    // The public NodeConfig exposes ClusterConfig, InvalidConfig and ListenAddress, so they cannot move down into the
-    // subpackages that use them without breaking compiled programs.
+    // The engines use the value types of their API. NodeConfig exposes ClusterConfig, InvalidConfig and ListenAddress,
+    // which its subpackages also use.
     @ArchTest
     static final ArchRule packagesHaveNoCycles = slices().matching("io.tagbahn.(**)")
             .should()
             .beFreeOfCycles()
-            .ignoreDependency(resideInAnyPackage(CLIENT_INTERNAL), resideInAnyPackage("io.tagbahn.client"))
+            .ignoreDependency(resideInAnyPackage(CLIENT_INTERNAL), resideInAnyPackage("io.tagbahn.client", CALLS))
+            .ignoreDependency(resideInAnyPackage(SEMANTICS_INTERNAL), resideInAnyPackage("io.tagbahn.semantics"))
             .ignoreDependency(resideInAnyPackage(CLUSTER), type(ClusterConfig.class))
             .ignoreDependency(resideInAnyPackage(NODE), belongToAnyOf(InvalidConfig.class, ListenAddress.class));
 

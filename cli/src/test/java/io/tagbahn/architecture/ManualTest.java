@@ -14,12 +14,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks the links between the manual's pages. */
+/** Checks the length of the manual, and the links between its pages. */
 @Tag("extended")
 final class ManualTest {
 
     private static final Path ROOT = Path.of("..");
     private static final Path DOCS = ROOT.resolve("docs");
+    private static final Path REFERENCE = DOCS.resolve("reference");
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern RELATIVE_LINK = Pattern.compile("\\]\\(([^):\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
@@ -30,7 +31,7 @@ final class ManualTest {
         pages.add(ROOT.resolve("README.md"));
         pages.add(ROOT.resolve("CONTRIBUTING.md"));
         pages.add(ROOT.resolve("SECURITY.md"));
-        Stream.of("ontology", "thrift", "registry-server", "registry-client", "bench")
+        Stream.of("model", "ontology", "thrift", "registry-server", "registry-client", "bench", "clients", "tests")
                 .forEach(module -> pages.add(ROOT.resolve(module).resolve("README.md")));
         List<String> broken = new ArrayList<>();
         for (Path page : pages) {
@@ -49,6 +50,31 @@ final class ManualTest {
                 .map(DOCS::resolve)
                 .toList();
         assertThat(listed).containsAll(pagesIn(DOCS.resolve("guides"))).containsAll(pagesIn(DOCS.resolve("reference")));
+    }
+
+    @Test
+    void handWrittenReferenceStaysShort() throws IOException {
+        assertThat(handWrittenWords(pagesIn(REFERENCE))).isLessThanOrEqualTo(32_000);
+    }
+
+    @Test
+    void readmeAndTheRestOfTheManualStayShort() throws IOException {
+        List<Path> pages = new ArrayList<>(pagesIn(DOCS));
+        pages.removeIf(page -> page.startsWith(REFERENCE));
+        pages.add(ROOT.resolve("README.md"));
+        assertThat(handWrittenWords(pages)).isLessThanOrEqualTo(27_000);
+    }
+
+    /** Counts as {@code wc -w} does, and leaves out the generated pages. */
+    private static int handWrittenWords(List<Path> pages) throws IOException {
+        int words = 0;
+        for (Path page : pages) {
+            String text = Files.readString(page);
+            if (!text.startsWith("<!-- Generated")) {
+                words += text.strip().split("\\s+", -1).length;
+            }
+        }
+        return words;
     }
 
     private static boolean resolves(Path page, String link) throws IOException {

@@ -38,8 +38,9 @@ final class OptionalPartsRules {
             "limits",
             "security",
             "trace");
-    private static final DescribedPredicate<JavaClass> CLIENT =
-            below("io.tagbahn.", "client", "client.internal..", "client.resilience");
+    private static final DescribedPredicate<JavaClass> CLIENT = below(
+                    "io.tagbahn.", "client", "client.internal..", "client.resilience")
+            .and(resideOutsideOfPackage(Packages.CALLS_INTERNAL));
     private static final DescribedPredicate<JavaClass> CORE =
             FOUNDATIONS.or(RING).or(CLIENT);
 

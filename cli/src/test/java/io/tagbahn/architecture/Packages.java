@@ -7,6 +7,7 @@ final class Packages {
     static final String ANNOTATION = "io.tagbahn.annotation..";
     static final String MODEL = "io.tagbahn.model..";
     static final String SEMANTICS = "io.tagbahn.semantics..";
+    static final String SEMANTICS_INTERNAL = "io.tagbahn.semantics.internal..";
     static final String TEXT = "io.tagbahn.text..";
     static final String YAML = "io.tagbahn.text.yaml..";
     static final String THRIFT = "io.tagbahn.thrift..";
@@ -52,6 +53,7 @@ final class Packages {
     static final String CLIENT_INTERNAL = "io.tagbahn.client.internal..";
     static final String RESILIENCE = "io.tagbahn.client.resilience..";
     static final String CALLS = "io.tagbahn.client.calls..";
+    static final String CALLS_INTERNAL = "io.tagbahn.client.internal.calls..";
     static final String ROUTER = "io.tagbahn.router..";
     static final String TCHANNEL = "io.tagbahn.router.tchannel..";
     static final String IMPORTER = "io.tagbahn.importer..";

@@ -4,8 +4,8 @@ package io.tagbahn.architecture;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static io.tagbahn.architecture.Packages.ANNOTATION;
+import static io.tagbahn.architecture.Packages.CALLS;
 import static io.tagbahn.architecture.Packages.CLIENT;
-import static io.tagbahn.architecture.Packages.CLIENT_INTERNAL;
 import static io.tagbahn.architecture.Packages.MODEL;
 import static io.tagbahn.architecture.Packages.SEMANTICS;
 import static io.tagbahn.architecture.Packages.TEXT;
@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 /** Every public type that users of the client get is supported, or is {@link Internal}, or is in an internal package. */
 final class PublicApiRules {
 
+    private static final String INTERNAL = "io.tagbahn..internal..";
     private static final Path FROZEN = Path.of("../tests/compatibility/frozen-api.txt");
 
     @ArchTest
@@ -43,6 +44,16 @@ final class PublicApiRules {
                         .filter(type -> supported.contains(type.getName()) == isInternal(type))
                         .map(JavaClass::getName))
                 .as("types that need either a line in %s, or @Internal and the Javadoc tag @hidden", FROZEN)
+                .isEmpty();
+    }
+
+    @ArchTest
+    static void packagesOfTheApiHoldOnlySupportedTypes(JavaClasses classes) {
+        assertThat(classes.that(resideInAnyPackage("io.tagbahn.client", CALLS, "io.tagbahn.semantics")).stream()
+                        .filter(type -> !type.getSimpleName().equals("package-info"))
+                        .filter(type -> isInternal(type) || (type.isTopLevelClass() && !isVisible(type)))
+                        .map(JavaClass::getName))
+                .as("types that belong in an internal package")
                 .isEmpty();
     }
 
@@ -74,13 +85,13 @@ final class PublicApiRules {
     private static Stream<JavaClass> publicTypes(JavaClasses classes) {
         return classes
                 .that(resideInAnyPackage(ANNOTATION, MODEL, SEMANTICS, TEXT, CLIENT))
-                .that(resideOutsideOfPackage(CLIENT_INTERNAL))
+                .that(resideOutsideOfPackage(INTERNAL))
                 .stream()
                 .filter(type -> withEnclosing(type).allMatch(PublicApiRules::isVisible));
     }
 
     private static boolean isInternal(JavaClass type) {
-        return resideInAnyPackage(CLIENT_INTERNAL).test(type)
+        return resideInAnyPackage(INTERNAL).test(type)
                 || withEnclosing(type).anyMatch(each -> each.isAnnotatedWith(Internal.class));
     }
 

@@ -61,7 +61,14 @@ final class ReadmeTest {
     @Test
     void taxonomyIsTheStartOfTheShop() throws IOException {
         assertThat(Files.readString(README.resolveSibling("examples/shop/shop.yaml")))
-                .startsWith(blocks("yaml").get(0));
+                .startsWith(blocks("yaml").get(1));
+    }
+
+    @Test
+    void routeIsFromTheExample() throws IOException {
+        assertThat(EXAMPLE.resolve("routes.yaml"))
+                .content()
+                .contains(blocks("yaml").get(0));
     }
 
     /** An empty line in a block separates two excerpts. */

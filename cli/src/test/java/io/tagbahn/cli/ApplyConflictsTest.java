@@ -78,19 +78,20 @@ final class ApplyConflictsTest {
     }
 
     @Test
-    void replacingARunningInstanceIsReported() {
+    void replacingARunningInstanceByForceIsReported() {
         String snapshot = folder.resolve("backup.zip").toString();
         apply(entry("cart", 1));
         TestingRun.at(node, "snapshot", "save", snapshot);
 
         assertThat(lease("cart").err()).contains("replaced a persistent registration");
-        Outcome dryRun = apply(entry("cart", 1) + entry("other", 1), "--dry-run");
+        Outcome dryRun = apply(entry("cart", 1) + entry("other", 1), "--dry-run", "--yes");
         assertThat(dryRun.out()).isEqualTo("updated cart (dry run)\ncreated other (dry run)\n");
-        assertThat(dryRun.err()).containsOnlyOnce("running instance").contains("1 created, 1 updated");
-        assertThat(apply(entry("cart", 1)).err()).contains("cart: id: replaced a running instance");
+        assertThat(dryRun.err()).containsOnlyOnce("running service").contains("1 created, 1 updated");
+        assertThat(apply(entry("cart", 1), "--yes").err()).contains("cart: id: replaced a running instance");
 
         lease("cart");
-        assertThat(TestingRun.at(node, "snapshot", "restore", snapshot).err())
+        assertThat(TestingRun.at(node, "snapshot", "restore", snapshot).err()).contains("made by a running service");
+        assertThat(TestingRun.at(node, "snapshot", "restore", "--yes", snapshot).err())
                 .contains("cart: id: replaced a running instance");
         assertThat(apply(entry("cart", 2)).err()).doesNotContain("warning");
     }

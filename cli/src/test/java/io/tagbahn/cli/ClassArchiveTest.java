@@ -74,15 +74,6 @@ final class ClassArchiveTest {
     }
 
     @Test
-    void olderJavaKeepsTheClassArchive() throws IOException {
-        Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"17.0.1\"\n");
-
-        assertThat(launch("serve", "TAGBAHN_CDS", "aot"))
-                .contains("needs Java 25", ARCHIVE)
-                .doesNotContain(AOT);
-    }
-
-    @Test
     void commandRunsWithoutACacheDirectory() {
         assertThat(launch("serve", "XDG_CACHE_HOME", folder + "/release"))
                 .contains("io.tagbahn.cli.Main serve")

@@ -213,7 +213,7 @@ final class CommandGrammarTest {
         assertJson("namespace update trial --fallback prod", "{name: trial, fallback: [prod], instancesMax: null}");
         assertJson(
                 "apply -n trial -f " + file,
-                "{dryRun: false, changes: [{change: created, instanceId: db-1}], unchanged: 0}");
+                "{dryRun: false, changes: [{change: created, instanceId: db-1}], unchanged: 0, kept: 0, refused: 0}");
         assertJson("set-status -n trial db-1 draining", "{status: DRAINING, instanceIds: [db-1], strandedCallers: []}");
         assertJson("set-status -n trial up --name db", "{status: UP, instanceIds: [db-1], strandedCallers: []}");
         assertJson("deregister -n trial db-1", "{instanceId: db-1, deregistered: true, strandedCallers: []}");

@@ -124,7 +124,7 @@ final class DamagedDirectoryTest {
                 fixtures.resolve("shop.yaml"),
                 "ontology: https://shop.example/ns\nprefix: shop\nconcepts:\n  store%d:\n    services: [db]\n"
                         .formatted(round));
-        succeed(node, "ontology", "put", taxonomy.toString());
+        succeed(node, "ontology", "put", "--yes", taxonomy.toString());
         return succeed(node, "token", "create", "--scope", "read", "--json")
                 .json()
                 .getAsJsonObject()

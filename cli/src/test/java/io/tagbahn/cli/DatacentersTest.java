@@ -184,6 +184,28 @@ final class DatacentersTest {
     }
 
     @Test
+    void originalThatCanNoLongerBeCopiedKeepsItsLastGoodCopy() {
+        try (RegistryClient remote = created(euClient, "large")) {
+            Instance original = Instance.of(new ServiceName("cards"), HostPort.parse("192.0.2.1:80"));
+            String[] command =
+                    fromEu("--source-namespace large --into eu-large").split(" ", -1);
+            remote.registerPersistent(original, List.of());
+            TestingRun.of(command);
+            remote.registerPersistent(
+                    original.withMetadata(Map.of("k", "x".repeat(Instance.METADATA_BYTES_MAX - 1))), List.of());
+
+            assertThat(TestingRun.of(command).err()).contains("0 deleted, 1 unchanged", "1 skipped");
+            remote.setStatus(original.id(), InstanceStatus.DRAINING, Optional.empty());
+            TestingRun.of(command);
+            assertThat(listed(usClient, "eu-large"))
+                    .extracting(listed -> listed.instance().status())
+                    .containsExactly(InstanceStatus.DRAINING);
+            remote.deregister(original.id());
+            assertThat(TestingRun.of(command).err()).contains("1 deleted");
+        }
+    }
+
+    @Test
     void copyFollowsTheWeightAtItsSourceUnlessALocalOperatorOverridesIt() {
         try (RegistryClient remote = created(euClient, "weights");
                 RegistryClient local = created(usClient, "eu-weights")) {

@@ -226,7 +226,7 @@ final class DistributionIT {
         Files.createDirectories(old);
         Files.writeString(old.resolve("java"), "#!/bin/sh\nexit 0\n");
         Files.setPosixFilePermissions(old.resolve("java"), PosixFilePermissions.fromString("rwxr-xr-x"));
-        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"11.0.2\"\n");
+        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"21.0.2\"\n");
         Path script = TestingProcess.script();
         List<Map<String, String>> broken = List.of(
                 Map.of("JAVA_HOME", home.toString()),
@@ -239,7 +239,7 @@ final class DistributionIT {
                 assertThat(process.err())
                         .startsWith("tagbahn: ")
                         .contains("JAVA_HOME")
-                        .contains("17");
+                        .contains("JDK 25");
             }
         }
     }

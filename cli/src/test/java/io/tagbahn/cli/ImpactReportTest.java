@@ -169,7 +169,7 @@ final class ImpactReportTest {
     }
 
     @Test
-    void breakingChangeIsRefusedConfirmedOrSimplyApplied() throws IOException {
+    void breakingChangeIsRefusedConfirmedOrForced() throws IOException {
         shop.put("post", "mail: {services: letters}");
         register("default", "letters");
         admin.semanticDiscover("mail");
@@ -196,7 +196,7 @@ final class ImpactReportTest {
         assertThat(run(shop.root(), "ontology remove --dry-run --json", iri("post"))
                         .out())
                 .contains("\"removed\":false", "concept-removed");
-        assertThat(shop.succeed("ontology remove " + iri("post")).out())
+        assertThat(shop.succeed("ontology remove --yes " + iri("post")).out())
                 .contains(", removed\n", "still used by the service letters");
     }
 

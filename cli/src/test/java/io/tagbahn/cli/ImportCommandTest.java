@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.tagbahn.cli.TestingRun.Outcome;
@@ -18,8 +16,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -30,22 +26,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,111 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code import} into a real node, from a scripted source. {@code tests/third-party/spring} imports the real ones. */
 @Tag("extended")
-final class ImportCommandTest {
-
-    private static final String CATALOG = "/v1/catalog/services";
-    private static final String WEB = "/v1/health/service/web";
-    private static final String APPS = "/eureka/apps";
-
-    private static TestingNode node;
-
-    /** The body for each path, or a status code. */
-    private final Map<String, String> responses = new ConcurrentHashMap<>();
-
-    /** The credentials of each request. */
-    private final List<String> requests = new CopyOnWriteArrayList<>();
-
-    /** A further response header for a path, as NAME=VALUE. */
-    private final Map<String, String> headers = new ConcurrentHashMap<>();
-
-    private HttpServer source;
-
-    @BeforeAll
-    static void startNode(@TempDir Path data) {
-        node = TestingNode.start(
-                data, Map.of("http.listen", "127.0.0.1:0", "compat.consul", "true", "compat.eureka", "true"));
-    }
-
-    @AfterAll
-    static void stopNode() {
-        node.close();
-    }
-
-    @BeforeEach
-    void startSource() throws IOException {
-        serve(HttpServer.create());
-    }
-
-    private void serve(HttpServer server) throws IOException {
-        source = server;
-        source.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        source.createContext("/", this::respond);
-        source.start();
-    }
-
-    @AfterEach
-    void removeAll() {
-        source.stop(0);
-        new TestingRun().input("instances: []").run("apply", "-f", "-", "--prune", "--registry", node.address());
-    }
-
-    private void respond(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            String response = responses.getOrDefault(exchange.getRequestURI().getRawPath(), "404");
-            String credentials = exchange.getRequestHeaders().getFirst("X-Consul-Token") + " "
-                    + exchange.getRequestHeaders().getFirst("Authorization");
-            requests.add(credentials);
-            boolean isStatus = response.matches("\\d{3}");
-            exchange.getResponseHeaders().add("Location", url() + "/elsewhere");
-            exchange.getResponseHeaders().add("Connection", "close");
-            Optional.ofNullable(headers.get(exchange.getRequestURI().getRawPath()))
-                    .map(header -> header.split("=", 2))
-                    .ifPresent(header -> exchange.getResponseHeaders().add(header[0], header[1]));
-            exchange.sendResponseHeaders(isStatus ? Integer.parseInt(response) : 200, 0);
-            while (response.equals("endless")) {
-                exchange.getResponseBody().write(new byte[1 << 20]);
-            }
-            exchange.getResponseBody().write((isStatus ? credentials : response).getBytes(UTF_8));
-        }
-    }
-
-    private String url() {
-        return (source instanceof HttpsServer ? "https" : "http") + "://127.0.0.1:"
-                + source.getAddress().getPort();
-    }
-
-    private static String entry(String id, int port, String status) {
-        return """
-                {"Node": {"Node": "vm", "Address": "10.0.0.1"},
-                 "Service": {"ID": "%s", "Service": "web", "Port": %d, "Tags": ["v2", "web", "a b"]},
-                 "Checks": [{"CheckID": "ping", "ServiceID": "%1$s", "Status": "%s"}]}""".formatted(id, port, status);
-    }
-
-    private void consulHas(String... entries) {
-        responses.put(WEB, "[" + String.join(",", entries) + "]");
-        responses.put(CATALOG, "{\"consul\": [], \"web\": []}");
-    }
-
-    private void eurekaHas(String... idsAndStatuses) {
-        String instances = Stream.of(idsAndStatuses)
-                .map(each -> """
-                        {"app": "SHOP", "instanceId": "%s", "status": "%s", "hostName": "10.0.0.2", "ipAddr": "10.0.0.2",
-                         "port": {"$": 80, "@enabled": "true"}, "dataCenterInfo": {"name": "MyOwn"}}""".formatted((Object[]) each.split(" ")))
-                .collect(Collectors.joining(","));
-        responses.put(
-                APPS,
-                "{\"applications\": {\"application\": [{\"name\": \"SHOP\", \"instance\": [" + instances + "]}]}}");
-    }
-
-    private String[] arguments(String from, String... options) {
-        return Stream.concat(
-                        Stream.of("import", "--from", from, url(), "--registry", node.address()), Stream.of(options))
-                .toArray(String[]::new);
-    }
-
-    private Outcome importFrom(String from, String... options) {
-        return TestingRun.of(arguments(from, options));
-    }
+final class ImportCommandTest extends ImportFixture {
 
     @Test
     void copiesGoIntoTheChosenNamespace() {
@@ -173,10 +57,6 @@ final class ImportCommandTest {
         assertThat(TestingRun.at(node, "export", "--namespace", "legacy").out()).contains("web-1", "shop-1");
         assertThat(TestingRun.at(node, "export").out()).doesNotContain("web-1", "shop-1");
         assertThat(importFrom("consul", "--into", "legasy").err()).contains("did you mean 'legacy'?");
-    }
-
-    private static String discover(String service) {
-        return TestingRun.at(node, "discover", service).out();
     }
 
     private static void registerDirectly(String service, String id, String kind) {

@@ -141,7 +141,7 @@ final class InferringCallersTest {
                 .containsOnlyOnce("amount.rq")
                 .contains(
                         "The selection --sparql amount.rq of the caller by-amount depends on",
-                        "The selection --sparql sum.rq --bind sum=5 of the caller by-sum depends on");
+                        "The selection --sparql sum.rq --bind sum=… of the caller by-sum depends on");
         assertThat(outcome.exitCode()).isEqualTo(2);
     }
 

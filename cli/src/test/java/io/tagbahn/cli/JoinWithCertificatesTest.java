@@ -56,7 +56,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that join a seed whose ports require certificates. */
-@Tag("new-jdk")
 @Tag("extended")
 final class JoinWithCertificatesTest {
 

@@ -15,7 +15,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the launcher with a real JVM, which prints its final flags and then finds no main class. */
-@Tag("new-jdk")
 @Tag("extended")
 final class JvmOptionsTest {
 
@@ -60,13 +59,10 @@ final class JvmOptionsTest {
         assertThat(launch(command, variable, option)).contains(" " + effect);
     }
 
-    /** Java 21 has removed these collections, and later versions do not start with their option. */
     @ParameterizedTest
     @ValueSource(strings = {"", "-Xmx64m", "-XX:MaxRAM=256m", "-Xms1g -Xmn40m"})
-    void nodeMakesNoPreventiveCollectionsWithAnyHeap(String options) {
-        assertThat(launch("serve", "TAGBAHN_JVM_OPTS", options))
-                .contains(" UseG1GC = true")
-                .doesNotContain("G1UsePreventiveGC = true");
+    void nodeUsesG1WithAnyHeap(String options) {
+        assertThat(launch("serve", "TAGBAHN_JVM_OPTS", options)).contains(" UseG1GC = true");
     }
 
     @Test

@@ -188,7 +188,7 @@ final class LauncherIT {
         try (TestingProcess process = TestingProcess.start(
                 folder, launcher, Map.of("JAVA_HOME", folder.resolve("none").toString()))) {
             assertThat(process.exitCode()).isEqualTo(3);
-            assertThat(process.err()).contains("JDK 17").contains("JAVA_HOME");
+            assertThat(process.err()).contains("JDK 25").contains("JAVA_HOME");
         }
     }
 }

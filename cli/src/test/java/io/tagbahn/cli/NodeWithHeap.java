@@ -3,7 +3,6 @@ package io.tagbahn.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.client.ClientState;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.TestClients;
 import io.tagbahn.model.NodeReport;
@@ -22,10 +21,16 @@ final class NodeWithHeap implements AutoCloseable {
 
     private final Path folder;
     private final int port;
+    private final String jvmOptions;
     private final List<String> arguments;
     private TestingProcess process;
 
     NodeWithHeap(Path folder, int port, int heapMebibytes, String... settings) {
+        this(folder, port, System.getProperty("full.jvm", ""), heapMebibytes, settings);
+    }
+
+    NodeWithHeap(Path folder, int port, String jvmOptions, int heapMebibytes, String... settings) {
+        this.jvmOptions = jvmOptions;
         this.folder = folder;
         this.port = port;
         this.arguments = new ArrayList<>(List.of("serve", "--listen", address(), "--data-dir", "data-" + port));
@@ -38,7 +43,8 @@ final class NodeWithHeap implements AutoCloseable {
         List<String> line = new ArrayList<>(arguments);
         List.of(settings).forEach(setting -> line.addAll(List.of("--set", setting)));
         // The optimizing compiler pays off only in a long run.
-        String options = "-Xmx" + heapMebibytes + "m" + (heapMebibytes > 256 ? "" : " -XX:TieredStopAtLevel=1");
+        String options =
+                jvmOptions + " -Xmx" + heapMebibytes + "m" + (heapMebibytes > 256 ? "" : " -XX:TieredStopAtLevel=1");
         process = TestingProcess.start(
                 folder, TestingProcess.script(), Map.of("TAGBAHN_JVM_OPTS", options), line.toArray(String[]::new));
         return process;
@@ -64,7 +70,7 @@ final class NodeWithHeap implements AutoCloseable {
 
     NodeReport report() {
         try (RegistryClient client = connect()) {
-            return ClientState.report(client);
+            return client.engine().report();
         }
     }
 

@@ -29,7 +29,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The ontology commands. */
-@Tag("new-jdk")
 @Tag("extended")
 class OntologyCommandTest {
 
@@ -105,7 +104,7 @@ class OntologyCommandTest {
                         + ":Jogo a owl:Class ; rdfs:subClassOf :Obra .\n");
         assertThat(run("ontology", "put", games.toString()).exitCode()).isZero();
         assertThat(tags("--infer", where)).hasSize(3);
-        assertThat(run("ontology", "put", obras.toString()).exitCode()).isZero();
+        assertThat(run("ontology", "put", "--yes", obras.toString()).exitCode()).isZero();
         assertThat(tags("--infer", where)).hasSize(2);
     }
 
@@ -150,7 +149,7 @@ class OntologyCommandTest {
                         .getAsJsonObject()
                         .keySet())
                 .containsExactly("info", "document", "mediaType");
-        assertThat(run("ontology", "remove", IRI).exitCode()).isZero();
+        assertThat(run("ontology", "remove", "--yes", IRI).exitCode()).isZero();
         assertThat(run("ontology", "remove", IRI).exitCode()).isEqualTo(1);
         assertThat(run("ontology", "get", IRI).exitCode()).isEqualTo(1);
         assertThat(run("ontology", "list").exitCode()).isEqualTo(1);

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class OrdinaryFilesTest {
 
     /** Each sample has a place for a list of names. */
-    private enum Format {
+    enum Format {
         TAXONOMY("ontology: https://zoo.example/ns~concepts:~  feeding:~    services: %s~"),
         INSTANCES("instances:~  - {service: hay, host: barn, port: 1}~  - service: oats~    tags: %s~    host: barn~"
                 + "    port: 2~"),

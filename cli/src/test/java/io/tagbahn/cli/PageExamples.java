@@ -51,6 +51,7 @@ final class PageExamples {
      * Moves a node off the default ports, unless a settings file names its own, and gives requests enough time for a busy
      * machine.
      */
+    @SuppressWarnings("InlineFormatString") // a script is easier to read on its own
     private static final String LAUNCHER = """
             #!/bin/sh
             case "$*" in

@@ -36,7 +36,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Query commands, and their errors when no node is reachable. */
-@Tag("new-jdk")
 @Tag("extended")
 final class QueryCommandsTest {
 

@@ -204,11 +204,21 @@ final class RegisterCommandTest {
                 "--once",
                 "--name=films",
                 "--id=films/10.0.0.6:80",
-                "--address=0.0.0.0:80",
+                "--address=10.0.0.6:80",
                 "--ttl=7d",
                 "--tags-file=-");
         assertThat(outcome.exitCode()).isZero();
-        assertThat(outcome.err()).contains("warning: host: 0.0.0.0", "warning: lease: ", "contains no tags");
+        assertThat(outcome.err()).contains("warning: lease: ", "contains no tags");
+    }
+
+    @Test
+    void wildcardAddressIsRefused() {
+        for (String address : List.of("0.0.0.0:80", "[::]:80")) {
+            Outcome outcome = run("register", "--name=films", "--address=" + address);
+
+            assertThat(outcome.exitCode()).isEqualTo(2);
+            assertThat(outcome.err()).contains("is an address to listen on", "register an address at which");
+        }
     }
 
     @Test

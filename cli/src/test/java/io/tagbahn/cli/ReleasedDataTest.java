@@ -175,7 +175,7 @@ final class ReleasedDataTest {
                 .isEqualTo(ONTOLOGY_VERSIONS.get(fixture.getFileName().toString()));
     }
 
-    /** Revoked and expired tokens are forgotten after 90 days, so they need not be listed. */
+    /** Revoked and expired tokens are listed for only 90 days. */
     private void assertTokens(Node node, RegistryClient operator) throws IOException {
         assertThat(operator.tokens().list())
                 .filteredOn(token -> token.note().equals(Optional.of("Bücher & más")))

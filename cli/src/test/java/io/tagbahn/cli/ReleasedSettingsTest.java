@@ -36,7 +36,7 @@ final class ReleasedSettingsTest {
         assertThat(NodeConfig.parse(explicit))
                 .usingRecursiveComparison()
                 // The first records whether http.listen was given. The second follows the heap unless it is set.
-                .ignoringFields("http.asked", "limits.store.memory.bytesMax")
+                .ignoringFields("http.asked", "limits.store.memory.configuredBytes")
                 .isEqualTo(NodeConfig.parse(implicit));
     }
 }

@@ -14,7 +14,6 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.testsupport.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,14 +25,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +39,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code tagbahn serve} with every source of settings. Each node is stopped before it has started. */
-@Tag("new-jdk")
 final class ServeCommandTest {
 
     private static final Pattern DOCUMENTED =
@@ -156,24 +152,6 @@ final class ServeCommandTest {
         Outcome other = serve("--config", file.toString());
         assertThat(other.exitCode()).as("the data belong to another node").isEqualTo(2);
         assertThat(other.err()).contains("node.id", "from-file", "option");
-    }
-
-    @Test
-    void deprecatedSettingsHaveNoEffectAndLogOneWarning() {
-        Map<String, String> deprecated =
-                Map.of("rpc.heartbeat-pause", "20ms", "sparql.duty-percent", "1", "sparql.busy-duty-percent", "1");
-        List<String> args = new ArrayList<>();
-        deprecated.forEach((key, value) -> args.add("--set=" + key + "=" + value));
-
-        Outcome outcome = serveAnywhere(args.toArray(String[]::new));
-
-        assertThat(outcome.exitCode()).as(outcome.err()).isZero();
-        assertThat(outcome.err().lines().filter(line -> line.contains("deprecated")))
-                .singleElement(InstanceOfAssertFactories.STRING)
-                .contains("WARN")
-                .contains(deprecated.keySet());
-        assertThat(serveAnywhere().err()).doesNotContain("deprecated");
-        assertThat(NodeConfig.parse(deprecated)).usingRecursiveComparison().isEqualTo(NodeConfig.defaults());
     }
 
     static Stream<List<String>> wrong() {

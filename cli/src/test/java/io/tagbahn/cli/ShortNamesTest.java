@@ -91,6 +91,7 @@ final class ShortNamesTest {
         Outcome outcome = run(
                 "ontology",
                 "put",
+                "--yes",
                 Files.writeString(folder.resolve("shop.yaml"), taxonomy).toString());
         assertThat(outcome.exitCode()).as(outcome.err()).isZero();
     }

@@ -135,7 +135,7 @@ final class SnapshotCommandsTest {
     }
 
     @Test
-    void aRestoreResetsDefinitionsAndPruningMakesTheClusterEqual() throws IOException {
+    void aForcedRestoreResetsDefinitionsAndPruningMakesTheClusterEqual() throws IOException {
         putTaxonomy("payment");
         succeed("namespace create prod");
         register("prod", "db", "--persistent");
@@ -148,7 +148,7 @@ final class SnapshotCommandsTest {
         register("prod", "newer", "--persistent");
         succeed("set-status --namespace prod --id db draining");
 
-        assertThat(snapshot("restore").err())
+        assertThat(succeed("snapshot restore --yes " + file).err())
                 .contains("kept 5 items", "--prune", "namespace 'top'", "registration 'newer' in 'prod'");
         assertThat(succeed("namespace list").out())
                 .containsPattern("default +active +0 +- +-")

@@ -68,6 +68,24 @@ final class SparqlOptionTest {
     }
 
     @Test
+    void printsTheRow(@TempDir Path folder) throws IOException {
+        Path query = Files.writeString(folder.resolve("days.rq"), "PREFIX : <" + NS + """
+                > SELECT ?provider ?days ("two\\nlines" AS ?note) (:EUR AS ?currency) { ?provider :settlementDays ?days } ORDER BY ?days LIMIT 1
+                """);
+
+        assertThat(discover("--sparql " + query).out()).isEqualTo("""
+                :acme-pay a :card-payment
+                  ?days = 1
+                  ?note = "two\\nlines"
+                  ?currency = :EUR
+                  10.0.0.8:8080  acme/10.0.0.8:8080
+                """);
+        assertThat(discover("--json --sparql " + query).out())
+                .containsIgnoringWhitespaces(
+                        "\"row\": {\"provider\": \"" + NS + "acme-pay\", \"days\": \"1\", \"note\": \"two\\nlines\"");
+    }
+
+    @Test
     void whyShowsTheFactsOfEachVersion() {
         assertThat(discover(CHEAPEST + "--bind days=2 --why acme").out())
                 .containsSubsequence(

@@ -91,12 +91,12 @@ final class TestingShop implements AutoCloseable {
         return outcome;
     }
 
-    /** Uploads the taxonomy {@code https://NAME.example/ns}. */
+    /** Uploads the taxonomy {@code https://NAME.example/ns}, whatever harm it does. */
     void put(String name, String concepts) throws IOException {
         String text = "ontology: https://" + name + ".example/ns\nprefix: " + name + "\nconcept-tags: true\nconcepts:\n"
                 + concepts.indent(2);
         succeed(
-                "ontology put",
+                "ontology put --yes",
                 Files.writeString(folder.resolve(name + ".yaml"), text).toString());
     }
 

@@ -169,7 +169,7 @@ final class TutorialTest {
                 assertThat(removal.err()).contains("will be left with no instance", "asks for mail");
                 await().until(() -> copy.discover("mail").matches().isEmpty());
             } finally {
-                client.ontologies().remove(iri);
+                client.ontologies().withForce().remove(iri);
             }
         }
     }
@@ -197,7 +197,7 @@ final class TutorialTest {
                             iri, "concepts: {late: {services: cards}}".getBytes(StandardCharsets.UTF_8)));
             await().until(() -> events.contains("cards"));
             watch.close();
-            client.ontologies().remove(iri);
+            client.ontologies().withForce().remove(iri);
         }
     }
 

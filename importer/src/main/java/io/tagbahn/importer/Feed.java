@@ -2,6 +2,7 @@
 package io.tagbahn.importer;
 
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegistryException;
@@ -25,6 +26,7 @@ public final class Feed {
 
     /**
      * @param changes empty for an instance that is gone
+     * @param kept the status of each instance that has changed to a form that cannot be copied
      * @param contactNanos when the source was last known to be read completely
      * @param failure the latest failure since then
      * @param problems the entries of the source that could not be mapped
@@ -32,6 +34,7 @@ public final class Feed {
      */
     public record Update(
             Map<Key, Optional<Entry>> changes,
+            Map<Key, InstanceStatus> kept,
             OptionalLong contactNanos,
             Optional<RegistryException> failure,
             List<String> problems,
@@ -41,6 +44,7 @@ public final class Feed {
     private final Semaphore news = new Semaphore(0);
     private final Map<String, String> problems = new TreeMap<>();
     private Map<Key, Optional<Entry>> changes = new HashMap<>();
+    private Map<Key, InstanceStatus> kept = new HashMap<>();
     private OptionalLong contactNanos = OptionalLong.empty();
     private Optional<RegistryException> failure = Optional.empty();
     private Set<String> unreadable = Set.of();
@@ -52,9 +56,17 @@ public final class Feed {
     /** Adds changes that belong together. They are held back until the first {@link #contact}. */
     public synchronized void publish(Map<Key, Optional<Entry>> batch) {
         changes.putAll(batch);
+        batch.keySet().forEach(kept::remove);
         if (!batch.isEmpty()) {
             news.release();
         }
+    }
+
+    /** Declares that an instance still exists, but cannot be copied as it is now. Its last good copy stays, with this status. */
+    public synchronized void keep(Key key, InstanceStatus status) {
+        changes.remove(key);
+        kept.put(key, status);
+        news.release();
     }
 
     /** Declares that the source has been listed completely, and that what was published is current. */
@@ -91,10 +103,13 @@ public final class Feed {
     /** Returns the current state, and the changes since the previous call. */
     public synchronized Update take() {
         Map<Key, Optional<Entry>> taken = Map.of();
+        Map<Key, InstanceStatus> takenKept = Map.of();
         if (contactNanos.isPresent()) {
             taken = changes;
+            takenKept = kept;
             changes = new HashMap<>();
+            kept = new HashMap<>();
         }
-        return new Update(taken, contactNanos, failure, List.copyOf(problems.values()), unreadable);
+        return new Update(taken, takenKept, contactNanos, failure, List.copyOf(problems.values()), unreadable);
     }
 }

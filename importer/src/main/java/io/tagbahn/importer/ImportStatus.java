@@ -50,7 +50,7 @@ public final class ImportStatus {
         Gauge.builder("tagbahn.threads.stalled", watchdog, Watchdog::stalledCount)
                 .description(Watchdog.STALLED_HELP)
                 .register(meters);
-        FunctionCounter.builder("tagbahn.log.lines.dropped", this, unused -> NonBlockingOutput.droppedLines())
+        FunctionCounter.builder("tagbahn.log.lines.dropped", this, _ -> NonBlockingOutput.droppedLines())
                 .description(NonBlockingOutput.DROPPED_HELP)
                 .register(meters);
         Stream.of(Change.values()).filter(Change::isWrite).forEach(this::writes);

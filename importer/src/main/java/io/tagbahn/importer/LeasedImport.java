@@ -4,12 +4,14 @@ package io.tagbahn.importer;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.importer.Reconciler.Deletions;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.TagWarning;
 import io.tagbahn.model.Unauthorized;
 import java.time.Duration;
@@ -69,7 +71,7 @@ public final class LeasedImport {
         private int copies;
 
         Target(Namespace namespace, Source source) {
-            Origin origin = name.map(source.origin()::named).orElseGet(source::origin);
+            Origin origin = origin(source);
             this.namespace = namespace;
             this.store = new LeasedCopies(registry, namespace, staleness, LeasedImport.this::granted);
             this.reconciler = new Reconciler(mode == Mode.DRY_RUN ? store.dryRun() : store, origin, (id, change) -> {
@@ -132,6 +134,7 @@ public final class LeasedImport {
     private Optional<RegistryException> sourceFailure = Optional.empty();
     private Optional<String> listingFailure = Optional.empty();
     private boolean foundEarlierTargets;
+    private boolean recalled;
     private boolean ready;
 
     /** @param name replaces the name that the source gives to its copies */
@@ -148,7 +151,7 @@ public final class LeasedImport {
         this.mode = mode;
         this.status = status;
         this.listener = listener;
-        this.nanos = registry.ticker();
+        this.nanos = registry.engine().nanos();
         this.grantedLease = staleness.lease();
     }
 
@@ -177,6 +180,16 @@ public final class LeasedImport {
             OptionalLong contact = update.contactNanos();
             if (contact.isPresent()
                     && nanos.getAsLong() - contact.getAsLong() < staleness.max().toNanos()) {
+                if (!recalled) {
+                    recall(source);
+                    if (!recalled) {
+                        report(update);
+                        continue;
+                    }
+                    // No copy may be deleted before the resulting changes have been taken.
+                    update = feed.take();
+                    accept(update, source);
+                }
                 findEarlierTargets(source);
                 for (Target target : List.copyOf(targets.values())) {
                     if (!isStopped.getAsBoolean()) {
@@ -202,10 +215,46 @@ public final class LeasedImport {
             sourceFailure.ifPresent(this::tolerate);
         }
         update.changes().forEach((key, entry) -> {
-            Reconciler reconciler =
-                    targets.computeIfAbsent(key.namespace(), first -> new Target(first, source)).reconciler;
+            Reconciler reconciler = reconciler(key.namespace(), source);
             entry.ifPresentOrElse(reconciler::put, () -> reconciler.remove(key.id()));
         });
+        update.kept().forEach((key, kept) -> reconciler(key.namespace(), source).keep(key.id(), kept));
+    }
+
+    private Reconciler reconciler(Namespace namespace, Source source) {
+        return targets.computeIfAbsent(namespace, first -> new Target(first, source)).reconciler;
+    }
+
+    private Origin origin(Source source) {
+        return name.map(source.origin()::named).orElseGet(source::origin);
+    }
+
+    private void recall(Source source) {
+        try {
+            source.recall((namespace, service) -> copies(namespace, service, origin(source)));
+            recalled = true;
+            listingFailure = Optional.empty();
+        } catch (RegistryException e) {
+            listingFailure = Optional.of(tolerate(e));
+        }
+    }
+
+    /** A namespace that is missing, or closed to the token, has no copies. */
+    private List<Entry> copies(Namespace namespace, ServiceName service, Origin origin) {
+        status.progress().advance();
+        try (RegistryClient scoped = registry.inNamespace(namespace)) {
+            return scoped.inventory().ignoringIsolation().all(InstanceSelector.of(service)).stream()
+                    .map(Entry::of)
+                    .filter(origin::owns)
+                    .toList();
+        } catch (NotFound e) {
+            return List.of();
+        } catch (Unauthorized e) {
+            if (e.reason() != Unauthorized.Reason.NOT_ALLOWED) {
+                throw e;
+            }
+            return List.of();
+        }
     }
 
     private void findEarlierTargets(Source source) {

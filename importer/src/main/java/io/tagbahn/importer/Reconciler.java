@@ -7,12 +7,15 @@ import io.tagbahn.importer.CopyStore.Stored;
 import io.tagbahn.importer.CopyStore.Write;
 import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.ImportMetadata;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StaleGeneration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,6 +33,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the copies in one namespace match their source, and touches no other registration. After the first reading of the
@@ -58,6 +63,9 @@ public final class Reconciler {
 
     private final Map<InstanceId, Entry> wanted = new HashMap<>();
 
+    /** The status of each instance that the source lists in a form that cannot be copied. */
+    private final Map<InstanceId, InstanceStatus> unreadable = new HashMap<>();
+
     /** This import's copies, and the other registrations that have a wanted id. */
     private final Map<InstanceId, Stored> stored = new HashMap<>();
 
@@ -79,6 +87,7 @@ public final class Reconciler {
     private final Set<InstanceId> refused = new LinkedHashSet<>();
 
     private boolean readsAll = true;
+    private Predicate<Entry> mayBeHidden = copy -> false;
 
     /** @param listener receives the result of each comparison */
     public Reconciler(CopyStore store, Origin origin, BiConsumer<InstanceId, Change> listener) {
@@ -89,6 +98,7 @@ public final class Reconciler {
 
     /** Notes an instance that is new or has changed at the source. */
     public void put(Entry original) {
+        unreadable.remove(original.id());
         if (!original.equals(wanted.put(original.id(), original))) {
             dirty.add(original.id());
         }
@@ -96,9 +106,22 @@ public final class Reconciler {
 
     /** Notes that the source no longer lists an instance. */
     public void remove(InstanceId id) {
-        if (wanted.remove(id) != null) {
+        boolean wasUnreadable = unreadable.remove(id) != null;
+        if (wanted.remove(id) != null || wasUnreadable) {
             dirty.add(id);
         }
+    }
+
+    /** Notes an instance that the source lists in a form that cannot be copied. Its last good copy stays, with this status. */
+    public void keep(InstanceId id, InstanceStatus status) {
+        wanted.remove(id);
+        unreadable.put(id, status);
+        dirty.add(id);
+    }
+
+    /** Spares the copies that the source may be hiding from the importer. */
+    public void spare(Predicate<Entry> copies) {
+        mayBeHidden = copies;
     }
 
     /** Makes the next pass read the whole namespace. */
@@ -133,7 +156,7 @@ public final class Reconciler {
     }
 
     boolean wantsNothing() {
-        return wanted.isEmpty();
+        return wanted.isEmpty() && unreadable.isEmpty();
     }
 
     /** Returns why each of the instances that could not be copied was skipped. */
@@ -142,24 +165,45 @@ public final class Reconciler {
     }
 
     /**
-     * Returns the copies that are known to match the source.
+     * Returns the copies that are known to match the source. If an update was refused, the address and status must match.
      *
-     * @param unreadable the namespaces of the source whose state is unknown
+     * @param unreadableNamespaces the namespaces of the source whose state is unknown
      */
-    List<LeaseRef> confirmed(Set<String> unreadable) {
+    List<LeaseRef> confirmed(Set<String> unreadableNamespaces) {
         List<LeaseRef> leases = new ArrayList<>();
         stored.forEach((id, current) -> {
-            if (wanted.containsKey(id)
+            Entry original = original(id);
+            if (original != null
                     && origin.owns(current.entry())
-                    && !skipped.containsKey(id)
+                    && (!skipped.containsKey(id)
+                            || takesTheSameCalls(
+                                    original.instance(), current.entry().instance()))
                     && current.entry()
                             .metadata(ImportMetadata.NAMESPACE)
-                            .filter(unreadable::contains)
+                            .filter(unreadableNamespaces::contains)
                             .isEmpty()) {
                 leases.add(new LeaseRef(id, current.generation()));
             }
         });
         return leases;
+    }
+
+    private static boolean takesTheSameCalls(Instance original, Instance copy) {
+        return original.host().equals(copy.host())
+                && original.port() == copy.port()
+                && original.status() == copy.status();
+    }
+
+    /** Returns what an id's copy is made from, or null if there is to be none. */
+    private @Nullable Entry original(InstanceId id) {
+        InstanceStatus status = unreadable.get(id);
+        Stored current = stored.get(id);
+        if (status != null && current != null && origin.owns(current.entry())) {
+            return new Entry(
+                    current.entry().instance().withStatus(status),
+                    current.entry().tags());
+        }
+        return wanted.get(id);
     }
 
     /**
@@ -224,7 +268,7 @@ public final class Reconciler {
     private Optional<Write> plan(InstanceId id, Deletions deletions) {
         skipped.remove(id);
         refused.remove(id);
-        Entry original = wanted.get(id);
+        Entry original = original(id);
         Optional<Entry> current = Optional.ofNullable(stored.get(id)).map(Stored::entry);
         // A source that lists the instance knows better than a silent one, which is often the same under an earlier
         // name.
@@ -253,7 +297,7 @@ public final class Reconciler {
         if (original != null) {
             return planCopy(original, current);
         }
-        if (current.isPresent() && deletions == Deletions.SUSPENDED) {
+        if (current.isPresent() && (deletions == Deletions.SUSPENDED || mayBeHidden.test(current.get()))) {
             listener.accept(id, Change.KEPT);
             return Optional.empty();
         }
@@ -319,9 +363,9 @@ public final class Reconciler {
                 stored.put(id, new Stored(write.copy().get(), written.generation()));
                 pastGenerations.remove(id);
             } else {
-                stored.remove(id);
+                retryRefused(Optional.ofNullable(stored.remove(id))
+                        .map(deleted -> deleted.entry().instance().serviceName()));
                 remember(id, written.generation());
-                retryRefused();
             }
             listener.accept(id, write.change());
         } else if (outcome instanceof Outcome.Overtaken overtaken) {
@@ -335,12 +379,18 @@ public final class Reconciler {
         }
     }
 
-    /** Offers the room that a deletion has made to an instance whose creation was refused. */
-    private void retryRefused() {
-        refused.stream().findFirst().ifPresent(id -> {
-            refused.remove(id);
-            dirty.add(id);
-        });
+    /** Offers the room that a deletion has made to a refused instance. On a full registry, only the same service can use it. */
+    private void retryRefused(Optional<ServiceName> shrunk) {
+        refused.stream()
+                .filter(id -> Optional.ofNullable(original(id))
+                        .map(entry -> entry.instance().serviceName())
+                        .equals(shrunk))
+                .findFirst()
+                .or(() -> refused.stream().findFirst())
+                .ifPresent(id -> {
+                    refused.remove(id);
+                    dirty.add(id);
+                });
     }
 
     private void remember(InstanceId id, long generation) {

@@ -3,7 +3,9 @@ package io.tagbahn.importer;
 
 import io.tagbahn.concurrent.Watchdog;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.ServiceName;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** A source that reports its changes as they happen. */
@@ -24,6 +26,14 @@ public interface Source extends AutoCloseable {
 
     /** Returns the namespaces that may have copies from an earlier run, among those that exist. */
     List<Namespace> targets(Supplier<List<Namespace>> existing);
+
+    /**
+     * Lets the source take the settings that it cannot read from the copies of an earlier run, and publish the result. Call
+     * only after the feed's first contact.
+     *
+     * @param copies reads this import's copies of a service; its exceptions are passed on
+     */
+    default void recall(BiFunction<Namespace, ServiceName, List<Entry>> copies) {}
 
     @Override
     void close();

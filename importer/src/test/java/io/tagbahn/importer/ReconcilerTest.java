@@ -10,6 +10,8 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
@@ -42,6 +44,7 @@ final class ReconcilerTest {
         private final Map<InstanceId, Long> newest = new HashMap<>();
         private BooleanSupplier fails = () -> false;
         private int capacity = Integer.MAX_VALUE;
+        private boolean refusesUpdates;
         private int writes;
         private int reads;
 
@@ -74,6 +77,9 @@ final class ReconcilerTest {
             }
             if (write.generation() < known && (write.copy().isPresent() || live.containsKey(write.id()))) {
                 return CompletableFuture.failedFuture(new StaleGeneration("stale", known));
+            }
+            if (write.change() == Change.UPDATED && refusesUpdates) {
+                return CompletableFuture.failedFuture(new InvalidArgument("tags", "not allowed"));
             }
             if (write.change() == Change.CREATED && live.size() >= capacity) {
                 return CompletableFuture.failedFuture(
@@ -146,6 +152,41 @@ final class ReconcilerTest {
         reconciler.settle(Reconciler.Deletions.ALLOWED);
 
         assertThat(store.live).containsOnlyKeys(entry(1, 1).id());
+    }
+
+    @Test
+    void roomOfADeletionGoesToItsOwnService() {
+        InMemoryCopies store = new InMemoryCopies();
+        store.capacity = 1;
+        Reconciler reconciler = new Importer(store).reconciler;
+        reconciler.put(entry(0, 1));
+        reconciler.settle(Reconciler.Deletions.ALLOWED);
+        reconciler.put(new Entry(Instance.of(new ServiceName("runaway"), HostPort.parse("192.0.2.2:80")), List.of()));
+        reconciler.settle(Reconciler.Deletions.ALLOWED);
+
+        reconciler.put(entry(1, 1));
+        reconciler.remove(entry(0, 1).id());
+        reconciler.settle(Reconciler.Deletions.ALLOWED);
+
+        assertThat(store.live).containsOnlyKeys(entry(1, 1).id());
+    }
+
+    @Test
+    void copyWhoseUpdateIsRefusedIsRenewedWhileItsStatusHolds() {
+        InMemoryCopies store = new InMemoryCopies();
+        store.refusesUpdates = true;
+        Reconciler reconciler = new Importer(store).reconciler;
+        reconciler.put(entry(0, 1));
+        reconciler.settle(Deletions.ALLOWED);
+
+        reconciler.put(entry(0, 2));
+        reconciler.settle(Deletions.ALLOWED);
+        assertThat(reconciler.skipped()).hasSize(1);
+        assertThat(reconciler.confirmed(Set.of())).hasSize(1);
+
+        reconciler.put(new Entry(entry(0, 2).instance().withStatus(InstanceStatus.OUT_OF_SERVICE), List.of()));
+        reconciler.settle(Deletions.ALLOWED);
+        assertThat(reconciler.confirmed(Set.of())).isEmpty();
     }
 
     private static void simulate(int seed) {

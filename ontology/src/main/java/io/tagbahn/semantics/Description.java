@@ -6,9 +6,15 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagsWithAxioms;
-import io.tagbahn.semantics.description.DescriptionEncoder;
-import io.tagbahn.semantics.description.DescriptionText;
-import io.tagbahn.semantics.description.SourceStatements;
+import io.tagbahn.semantics.internal.Jena;
+import io.tagbahn.semantics.internal.LeftOutAxioms;
+import io.tagbahn.semantics.internal.MemoryBudget;
+import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.Vocabulary;
+import io.tagbahn.semantics.internal.VocabularyLint;
+import io.tagbahn.semantics.internal.description.DescriptionEncoder;
+import io.tagbahn.semantics.internal.description.DescriptionText;
+import io.tagbahn.semantics.internal.description.SourceStatements;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
 import java.nio.file.Path;
@@ -212,7 +218,7 @@ public final class Description {
      * @hidden
      */
     @Internal
-    public void checkAxioms(Closure ontologies, MemoryBudget memory) {
+    public void checkAxioms(TermClosure ontologies, MemoryBudget memory) {
         source.ifPresent(statements -> LeftOutAxioms.check(statements, ontologies, memory));
     }
 

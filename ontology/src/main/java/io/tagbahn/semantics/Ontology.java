@@ -1,8 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Iri;
-import io.tagbahn.semantics.syntax.ParseMeter;
+import io.tagbahn.semantics.internal.Axiom;
+import io.tagbahn.semantics.internal.AxiomKind;
+import io.tagbahn.semantics.internal.ClosureCost;
+import io.tagbahn.semantics.internal.ConceptNotes;
+import io.tagbahn.semantics.internal.ConceptTable;
+import io.tagbahn.semantics.internal.MutualSubclasses;
+import io.tagbahn.semantics.internal.PlainNames;
+import io.tagbahn.semantics.internal.StatedAxioms;
+import io.tagbahn.semantics.internal.Vocabulary;
+import io.tagbahn.semantics.internal.syntax.ParseMeter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -53,6 +63,7 @@ public final class Ontology {
     private final boolean ownsAllTerms;
     private final int triples;
     private final long closureBytes;
+    private final long condensedBytes;
     private final StatedAxioms stated;
     private final ConceptNotes notes;
     private final Set<String> informalNamespaces;
@@ -62,7 +73,12 @@ public final class Ontology {
     private final List<String> names;
     private final List<String> warnings;
 
-    Ontology(
+    /** Built on first use, and shared by the closures of this document. {@link #closureBytes} includes it. */
+    private volatile @Nullable List<ConceptTable.Entry> conceptEntries;
+
+    /** @hidden */
+    @Internal
+    public Ontology(
             Iri iri,
             String contentHash,
             int documentBytes,
@@ -104,6 +120,7 @@ public final class Ontology {
         }
         this.warnings = List.copyOf(all);
         this.closureBytes = ClosureCost.bytes(stated, notes, meter);
+        this.condensedBytes = ClosureCost.sourceBytes(stated, notes);
     }
 
     /** Counts the terms that have one of the types, and the document's own untyped terms in axioms of these kinds. */
@@ -149,6 +166,7 @@ public final class Ontology {
         this.ownsAllTerms = ownsAllTerms;
         this.triples = of.triples;
         this.closureBytes = of.closureBytes;
+        this.condensedBytes = of.condensedBytes;
         this.stated = of.stated;
         this.notes = of.notes;
         this.informalNamespaces = of.informalNamespaces;
@@ -159,13 +177,33 @@ public final class Ontology {
         this.warnings = of.warnings;
     }
 
+    /**
+     * No lock is needed, because all threads build equal lists.
+     *
+     * @hidden
+     */
+    @Internal
+    public List<ConceptTable.Entry> conceptEntries() {
+        List<ConceptTable.Entry> known = conceptEntries;
+        if (known == null) {
+            known = ConceptTable.entriesOf(this);
+            conceptEntries = known;
+        }
+        return known;
+    }
+
     /** Returns a copy without the triples. It has everything that a closure needs, in a fraction of the memory. */
     public Ontology condensed() {
         return new Ontology(this, null, ownsAllTerms);
     }
 
-    /** Returns a copy whose axioms are within every scope. It suits a schema that the program itself supplies. */
-    Ontology owningAllTerms() {
+    /**
+     * Returns a copy whose axioms are within every scope. It suits a schema that the program itself supplies.
+     *
+     * @hidden
+     */
+    @Internal
+    public Ontology owningAllTerms() {
         return new Ontology(this, graph, true);
     }
 
@@ -218,8 +256,23 @@ public final class Ontology {
         return closureBytes;
     }
 
-    /** A document that declares no class introduces the terms of its own namespaces just by using them. */
-    boolean introduces(String term) {
+    /**
+     * Returns an estimate of the memory that the {@linkplain #condensed condensed} ontology takes.
+     *
+     * @hidden
+     */
+    @Internal
+    public long condensedBytes() {
+        return condensedBytes;
+    }
+
+    /**
+     * A document that declares no class introduces the terms of its own namespaces just by using them.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean introduces(String term) {
         return informalNamespaces.contains(Vocabulary.namespace(term));
     }
 
@@ -230,8 +283,13 @@ public final class Ontology {
                 && Stream.of("", "#", "/").anyMatch(separator -> namespace.equals(iri.value() + separator));
     }
 
-    /** Returns whether a term is in the namespace of the document's IRI. */
-    boolean owns(String term) {
+    /**
+     * Returns whether a term is in the namespace of the document's IRI.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean owns(String term) {
         if (ownsAllTerms) {
             return true;
         }
@@ -245,16 +303,25 @@ public final class Ontology {
         return term.length() == base.length() || base.endsWith("/") || "#/".indexOf(term.charAt(base.length())) >= 0;
     }
 
-    /** Returns whether the document was compiled from YAML, so that its equivalences stand for {@link MutualSubclasses}. */
-    boolean isTaxonomy() {
+    /**
+     * Returns whether the document was compiled from YAML, so that its equivalences stand for {@link MutualSubclasses}.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean isTaxonomy() {
         return isTaxonomy;
     }
 
-    ConceptNotes notes() {
+    /** @hidden */
+    @Internal
+    public ConceptNotes notes() {
         return notes;
     }
 
-    StatedAxioms stated() {
+    /** @hidden */
+    @Internal
+    public StatedAxioms stated() {
         return stated;
     }
 
@@ -270,8 +337,13 @@ public final class Ontology {
         return graph;
     }
 
-    /** Returns the IRIs that have a type. */
-    static List<String> named(Graph graph, Node type) {
+    /**
+     * Returns the IRIs that have a type.
+     *
+     * @hidden
+     */
+    @Internal
+    public static List<String> named(Graph graph, Node type) {
         return graph.find(Node.ANY, RDF.type.asNode(), type)
                 .mapWith(Triple::getSubject)
                 .filterKeep(Node::isURI)

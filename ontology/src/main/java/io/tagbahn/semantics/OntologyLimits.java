@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-import io.tagbahn.semantics.syntax.IriLimits;
+import io.tagbahn.semantics.internal.syntax.IriLimits;
 
 /**
  * The limits for parsing one ontology document.

@@ -4,9 +4,21 @@ package io.tagbahn.semantics;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
-import io.tagbahn.semantics.syntax.BadDocument;
-import io.tagbahn.semantics.syntax.ParseMeter;
-import io.tagbahn.semantics.syntax.Warnings;
+import io.tagbahn.semantics.internal.Conversion;
+import io.tagbahn.semantics.internal.FormatDetector;
+import io.tagbahn.semantics.internal.Jena;
+import io.tagbahn.semantics.internal.MemoryBudget;
+import io.tagbahn.semantics.internal.OntologyName;
+import io.tagbahn.semantics.internal.OntologyParser;
+import io.tagbahn.semantics.internal.ParserStack;
+import io.tagbahn.semantics.internal.SavedBytes;
+import io.tagbahn.semantics.internal.SourceNotes;
+import io.tagbahn.semantics.internal.Taxonomy;
+import io.tagbahn.semantics.internal.TaxonomyLength;
+import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.syntax.BadDocument;
+import io.tagbahn.semantics.internal.syntax.ParseMeter;
+import io.tagbahn.semantics.internal.syntax.Warnings;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
 import java.nio.file.Path;
@@ -37,7 +49,7 @@ public final class OntologyReader {
     private final Optional<SourceFormat> expected;
     private final Optional<SourceFormat> forced;
     private final boolean expectsYaml;
-    private final Optional<Closure> loaded;
+    private final Optional<TermClosure> loaded;
 
     /** @throws IllegalStateException if Jena is not on the class path */
     public OntologyReader() {
@@ -56,7 +68,7 @@ public final class OntologyReader {
             Optional<SourceFormat> expected,
             Optional<SourceFormat> forced,
             boolean expectsYaml,
-            Optional<Closure> loaded) {
+            Optional<TermClosure> loaded) {
         this.limits = limits;
         this.iri = iri;
         this.expected = expected;
@@ -87,7 +99,7 @@ public final class OntologyReader {
 
     /** Lets a taxonomy use the prefixes that the ontologies of a closure declare. */
     public OntologyReader withPrefixesOf(Closure closure) {
-        return new OntologyReader(limits, iri, expected, forced, expectsYaml, Optional.of(closure));
+        return new OntologyReader(limits, iri, expected, forced, expectsYaml, Optional.of(closure.compiled()));
     }
 
     /** Sets the format, and turns its detection off. */
@@ -210,7 +222,7 @@ public final class OntologyReader {
 
     private StorableOntology compile(String text, String source, ParseMeter meter) throws BadTextFile {
         // The YAML tree is garbage by the time that the Turtle is parsed.
-        Taxonomy.Compiled compiled = taxonomy(text, meter).compile(loaded.orElseGet(Closure::empty), source);
+        Taxonomy.Compiled compiled = taxonomy(text, meter).compile(loaded.orElseGet(TermClosure::empty), source);
         Ontology ontology = new OntologyParser(limits)
                 .parse(
                         iri.orElse(compiled.iri()),

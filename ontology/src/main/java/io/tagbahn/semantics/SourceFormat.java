@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import java.util.Arrays;
 import java.util.List;
@@ -56,7 +57,9 @@ public enum SourceFormat {
         return nearest;
     }
 
-    static SourceFormat of(RdfFormat format) {
+    /** @hidden */
+    @Internal
+    public static SourceFormat of(RdfFormat format) {
         return valueOf(format.name());
     }
 
@@ -85,7 +88,9 @@ public enum SourceFormat {
         return mediaType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
     }
 
-    static boolean isYaml(String mediaType) {
+    /** @hidden */
+    @Internal
+    public static boolean isYaml(String mediaType) {
         return bare(mediaType).matches("(application|text)/(x-)?yaml");
     }
 

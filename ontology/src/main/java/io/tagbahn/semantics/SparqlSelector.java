@@ -7,10 +7,12 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Literal;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Term;
-import io.tagbahn.semantics.rules.PredicateSet;
-import io.tagbahn.semantics.sparql.BoundValues;
-import io.tagbahn.semantics.sparql.CheckedQuery;
-import io.tagbahn.semantics.sparql.ProviderQuery;
+import io.tagbahn.semantics.internal.FactInput;
+import io.tagbahn.semantics.internal.Jena;
+import io.tagbahn.semantics.internal.rules.PredicateSet;
+import io.tagbahn.semantics.internal.sparql.BoundValues;
+import io.tagbahn.semantics.internal.sparql.CheckedQuery;
+import io.tagbahn.semantics.internal.sparql.ProviderQuery;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.Sha256;
 import io.tagbahn.text.TextFile;
@@ -18,12 +20,15 @@ import java.io.ByteArrayInputStream;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -38,12 +43,13 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Read the query once, and pass it to {@code Caller.of}. Then bind each request's values with {@link #with}, and pass the result to
- * {@code HttpCaller.send}. Values are reported to the registry, whose readers can see them, so bind no personal data or secrets.
+ * {@code HttpCaller.send}. The registry is told a value only if it is an IRI that a tag or one of its ontologies already has.
  *
  * <p>Jena's ARQ runs the query in the client, over the ontologies, the facts and the conclusions of a reasoner that {@linkplain
  * Reasoning#withTags reads the tags}. Each value of {@code ?provider} selects the hosts that a lookup of that term finds.
  * {@code ORDER BY} orders the answer, and the outer {@code LIMIT} counts only providers that have a host that can take calls.
- * Versions of a provider that tie count as one. A caller uses the next ten providers as backups.
+ * Versions of a provider that tie count as one. A caller uses the next ten providers as backups. The other selected variables
+ * form the provider's row, which comes with each match and each response.
  *
  * <p>The query is a {@code SELECT} of SPARQL 1.1 without {@code SERVICE}, {@code FROM}, {@code GRAPH}, {@code NOW()},
  * {@code RAND()}, an outer
@@ -53,6 +59,16 @@ public final class SparqlSelector implements HostQuery {
 
     /** The maximum size of a query. */
     public static final int BYTES_MAX = 65_536;
+
+    /**
+     * Stands for a value that must not leave the process.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final String HIDDEN = "…";
+
+    private static final Pattern NAME = Pattern.compile("<(?:[^>:]+://|urn:)[^>]*>|[^<\"':]*:[^" + HIDDEN + "]*");
 
     /** Stands for a query without a file in error messages. */
     private static final String UNNAMED = "query";
@@ -82,7 +98,7 @@ public final class SparqlSelector implements HostQuery {
     }
 
     /**
-     * Reads a query from a file in UTF-8 or UTF-16.
+     * Reads a query from a file in UTF-8, or in UTF-16 with a byte order mark.
      *
      * @throws InvalidArgument if the file is unreadable, or the query is invalid or does not select {@code ?provider}. The
      *     field is the file's name, and the reason of a syntax error starts with its line.
@@ -227,7 +243,7 @@ public final class SparqlSelector implements HostQuery {
     private static Term checked(Term term) {
         checkLength(term.ntriples());
         if (term instanceof Literal && !FactInput.isComparable(FactInput.nodeOf(term))) {
-            throw new InvalidArgument("value", term.ntriples() + " is ill-typed, NaN or infinite");
+            throw new InvalidArgument("value", "the value is ill-typed, NaN or infinite");
         }
         return term;
     }
@@ -289,6 +305,46 @@ public final class SparqlSelector implements HostQuery {
     }
 
     /**
+     * Like {@link #values()}, with {@link #HIDDEN} in place of every value but the accepted IRIs.
+     *
+     * @hidden
+     */
+    @Internal
+    public SortedMap<String, String> values(Predicate<String> isShown) {
+        SortedMap<String, String> turtle = new TreeMap<>();
+        values.forEach((variable, term) -> turtle.put(
+                variable,
+                term instanceof Iri iri && isShown.test(iri.value()) ? query.format(FactInput.nodeOf(term)) : HIDDEN));
+        return turtle;
+    }
+
+    /**
+     * Returns whether a value in Turtle's syntax looks like a name of a vocabulary, unlike a literal or an address such as
+     * {@code mailto:}.
+     *
+     * @hidden
+     */
+    @Internal
+    public static boolean isName(String turtle) {
+        return NAME.matcher(turtle).matches();
+    }
+
+    /**
+     * Returns the variables whose value is an IRI that the query's text does not have.
+     *
+     * @hidden
+     */
+    @Internal
+    public List<String> variablesBoundTo(String iri) {
+        return values.entrySet().stream()
+                .filter(value -> value.getValue() instanceof Iri bound
+                        && bound.value().equals(iri)
+                        && !query.iris().contains(iri))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /**
      * Returns the IRIs in the query and among its values.
      *
      * @hidden
@@ -342,11 +398,54 @@ public final class SparqlSelector implements HostQuery {
         return query.prefixes();
     }
 
-    ProviderQuery query() {
+    /**
+     * Returns the selected variables in their order, with the values that the query has found or that this selector binds.
+     *
+     * @hidden
+     */
+    @Internal
+    public Map<String, Term> completeRow(Map<String, Term> found) {
+        Map<String, Term> row = new LinkedHashMap<>();
+        for (String variable : query.selected()) {
+            Term term = found.getOrDefault(variable, values.get(variable));
+            if (term != null) {
+                row.put(variable, term);
+            }
+        }
+        return row;
+    }
+
+    /**
+     * Returns whether no value can select a provider unless a statement has this IRI.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean needs(String iri) {
+        return query.required().need(iri);
+    }
+
+    /**
+     * Returns whether a selected variable is bound, or may be computed from a bound value.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean mayRevealValue(String variable) {
+        return !values.isEmpty()
+                && !variable.equals("provider")
+                && (values.containsKey(variable) || query.isComputed(variable));
+    }
+
+    /** @hidden */
+    @Internal
+    public ProviderQuery query() {
         return query;
     }
 
-    Map<String, Term> boundTerms() {
+    /** @hidden */
+    @Internal
+    public Map<String, Term> boundTerms() {
         return values;
     }
 
@@ -364,12 +463,22 @@ public final class SparqlSelector implements HostQuery {
         return hash;
     }
 
-    /** Returns a short form for messages, such as {@code cheapest.rq with currency=:EUR, days=2}. */
+    /** Returns a short form for messages, such as {@code cheapest.rq with currency=…, days=…}. It shows no value. */
     @Override
     public String toString() {
+        return toString(iri -> false);
+    }
+
+    /**
+     * Like {@link #toString()}, but shows the accepted IRIs.
+     *
+     * @hidden
+     */
+    @Internal
+    public String toString(Predicate<String> isShown) {
         return values.isEmpty()
                 ? name()
-                : values().entrySet().stream()
+                : values(isShown).entrySet().stream()
                         .map(Object::toString)
                         .collect(Collectors.joining(", ", name() + " with ", ""));
     }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.semantics.internal.SourceNotes;
+
 /** An ontology, with a document for it that nodes and clients of every release can parse. */
 public final class StorableOntology {
 
@@ -10,7 +13,10 @@ public final class StorableOntology {
     private final boolean isIriGuessed;
     private final SourceNotes source;
 
-    StorableOntology(Ontology ontology, RdfFormat format, byte[] document, boolean isIriGuessed, SourceNotes source) {
+    /** @hidden */
+    @Internal
+    public StorableOntology(
+            Ontology ontology, RdfFormat format, byte[] document, boolean isIriGuessed, SourceNotes source) {
         this.ontology = ontology;
         this.format = format;
         this.document = document;
@@ -18,7 +24,9 @@ public final class StorableOntology {
         this.source = source;
     }
 
-    SourceNotes source() {
+    /** @hidden */
+    @Internal
+    public SourceNotes source() {
         return source;
     }
 

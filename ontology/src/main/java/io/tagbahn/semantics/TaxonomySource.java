@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.OntologyDocument;
-import io.tagbahn.semantics.syntax.TurtleOutput;
+import io.tagbahn.semantics.internal.syntax.TurtleOutput;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -20,7 +21,7 @@ import java.util.zip.CRC32;
 public final class TaxonomySource {
 
     /** Every release has begun the Turtle with this line, so it must not change. */
-    static final String FIRST_LINE = "# Compiled from a YAML taxonomy by Tagbahn.\n";
+    public static final String FIRST_LINE = "# Compiled from a YAML taxonomy by Tagbahn.\n";
 
     private static final String HEADING = "\n# The taxonomy as it was uploaded:";
     private static final String MARGIN = "\n#| ";
@@ -30,13 +31,23 @@ public final class TaxonomySource {
 
     private TaxonomySource() {}
 
-    /** Returns whether a stored document was compiled from a taxonomy, whether or not it still has the YAML. */
-    static boolean isCompiled(byte[] document) {
+    /**
+     * Returns whether a stored document was compiled from a taxonomy, whether or not it still has the YAML.
+     *
+     * @hidden
+     */
+    @Internal
+    public static boolean isCompiled(byte[] document) {
         return document.length >= FIRST_LINE.length() && hasAt(document, 0, FIRST_LINE);
     }
 
-    /** Ends a document with its source. */
-    static void append(String yaml, TurtleOutput turtle) {
+    /**
+     * Ends a document with its source.
+     *
+     * @hidden
+     */
+    @Internal
+    public static void append(String yaml, TurtleOutput turtle) {
         StringBuilder part = new StringBuilder(HEADING + MARGIN);
         for (int i = 0; i < yaml.length(); i++) {
             char c = yaml.charAt(i);
@@ -77,8 +88,11 @@ public final class TaxonomySource {
     /**
      * Returns the YAML from which a stored document was compiled, in UTF-8. Empty if the document was uploaded as RDF, or
      * compiled by a release that did not keep the YAML.
+     *
+     * @hidden
      */
-    static Optional<byte[]> of(byte[] document) {
+    @Internal
+    public static Optional<byte[]> of(byte[] document) {
         int end = document.length - CHECKSUM_BYTES;
         if (end < 0) {
             return Optional.empty();

@@ -16,6 +16,7 @@ class RuleTermsTest {
                 """;
 
         assertThat(Reasoning.rules("my.rules", rules.getBytes(StandardCharsets.UTF_8))
+                        .setup()
                         .ruleTerms())
                 .containsExactlyInAnyOrder("urn:shop:price", "urn:shop:EUR", "urn:shop:CHF", "urn:shop:USD");
     }

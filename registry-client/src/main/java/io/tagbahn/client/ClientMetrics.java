@@ -9,8 +9,10 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.tagbahn.client.internal.runtime.ClientRuntime;
 import io.tagbahn.client.internal.transport.Callbacks;
 import io.tagbahn.client.internal.transport.ClientCounters;
+import io.tagbahn.client.internal.transport.ClientCounters.Lease;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
@@ -75,7 +77,7 @@ public final class ClientMetrics implements MeterBinder, AutoCloseable {
         private final MeterRegistry registry;
         private final List<Meter> meters = new ArrayList<>();
         private final Timer staleAge;
-        private final Map<Key, Registration> registrations = new ConcurrentHashMap<>();
+        private final Map<Key, Lease> registrations = new ConcurrentHashMap<>();
         /** Guarded by this. */
         private final Map<Key, Gauge> aliveGauges = new HashMap<>();
         /** Runs on a callback thread, because adding a meter runs the application's meter filters. */
@@ -144,8 +146,8 @@ public final class ClientMetrics implements MeterBinder, AutoCloseable {
         }
 
         @Override
-        public void opened(Optional<Namespace> namespace, Registration registration) {
-            registrations.put(new Key(namespace, registration.id()), registration);
+        public void opened(Optional<Namespace> namespace, Lease registration) {
+            registrations.put(new Key(namespace, registration.instance().id()), registration);
             if (registration.state() == RegistrationState.CLOSED) {
                 closed(namespace, registration); // the two events may come from different threads
             }
@@ -153,8 +155,8 @@ public final class ClientMetrics implements MeterBinder, AutoCloseable {
         }
 
         @Override
-        public void closed(Optional<Namespace> namespace, Registration registration) {
-            registrations.remove(new Key(namespace, registration.id()), registration);
+        public void closed(Optional<Namespace> namespace, Lease registration) {
+            registrations.remove(new Key(namespace, registration.instance().id()), registration);
             updating.request();
         }
 
@@ -171,7 +173,7 @@ public final class ClientMetrics implements MeterBinder, AutoCloseable {
             }
         }
 
-        private Gauge aliveGauge(Key key, Registration registration) {
+        private Gauge aliveGauge(Key key, Lease registration) {
             return Gauge.builder(PREFIX + "registration.alive", this, binding -> binding.isAlive(key) ? 1 : 0)
                     .description("1 if the instance is registered and its lease has not run out, otherwise 0")
                     .tags(tags)
@@ -182,7 +184,7 @@ public final class ClientMetrics implements MeterBinder, AutoCloseable {
         }
 
         private boolean isAlive(Key key) {
-            Registration registration = registrations.get(key);
+            Lease registration = registrations.get(key);
             return registration != null && registration.state() == RegistrationState.REGISTERED;
         }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.config.Ranges;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -42,28 +43,16 @@ public record ConnectionConfig(
         handshakeTimeout.ifPresent(timeout -> Ranges.check("connection.handshakeTimeout", timeout, MIN, MAX));
     }
 
-    /** Creates settings in which {@code connectTimeout} also applies to the TLS handshake. */
-    public ConnectionConfig(
-            Duration connectTimeout,
-            Duration reconnectDelayMin,
-            Duration reconnectDelayMax,
-            int callsPendingMax,
-            int frameBytesMax,
-            boolean compact) {
-        this(
-                connectTimeout,
-                reconnectDelayMin,
-                reconnectDelayMax,
-                callsPendingMax,
-                frameBytesMax,
-                compact,
-                Optional.empty());
-    }
-
     /** Returns the defaults, which are listed with the record's components. */
     public static ConnectionConfig defaults() {
         return new ConnectionConfig(
-                Duration.ofSeconds(1), Duration.ofMillis(50), Duration.ofSeconds(1), 1_024, 16_384_000, false);
+                Duration.ofSeconds(1),
+                Duration.ofMillis(50),
+                Duration.ofSeconds(1),
+                1_024,
+                16_384_000,
+                false,
+                Optional.empty());
     }
 
     public ConnectionConfig withConnectTimeout(Duration newTimeout) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.config.Ranges;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.config.Ranges;
 import java.time.Duration;
 
 /**
@@ -31,19 +32,9 @@ public record LeaseConfig(
         Ranges.check("lease.tagsPerCallMax", tagsPerCallMax, 1, 1_000_000);
     }
 
-    /** Creates settings under which a superseded registration ends. */
-    public LeaseConfig(
-            Duration duration,
-            double reregisterSpread,
-            Duration closeTimeout,
-            int registrationsMax,
-            int tagsPerCallMax) {
-        this(duration, reregisterSpread, closeTimeout, registrationsMax, tagsPerCallMax, false);
-    }
-
     /** Returns the defaults, which are listed with the record's components. */
     public static LeaseConfig defaults() {
-        return new LeaseConfig(Duration.ofSeconds(30), 0.8, Duration.ofSeconds(2), 10_000, 10_000);
+        return new LeaseConfig(Duration.ofSeconds(30), 0.8, Duration.ofSeconds(2), 10_000, 10_000, false);
     }
 
     public LeaseConfig withDuration(Duration newDuration) {

@@ -1,20 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.client.internal.leases.LeaseHandle;
 import io.tagbahn.client.internal.leases.LeaseKeeper;
 import io.tagbahn.client.internal.leases.LeaseState;
+import io.tagbahn.client.internal.runtime.ClientRuntime;
+import io.tagbahn.client.internal.runtime.PendingConcepts;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Tag;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,9 +46,18 @@ public final class Registration implements AutoCloseable {
 
     private final Map<String, String> pendingReasons = new ConcurrentHashMap<>();
 
-    Registration(LeaseKeeper keeper, LeaseState lease) {
+    private Registration(LeaseKeeper keeper, LeaseState lease) {
         this.keeper = keeper;
         this.lease = lease;
+    }
+
+    static Registration keep(LeaseKeeper keeper, Instance instance, List<Tag> tags, RegistrationListener listener) {
+        Objects.requireNonNull(listener, "listener");
+        return of(keeper.keep(instance, tags, lease -> new Handle(new Registration(keeper, lease), listener)));
+    }
+
+    static Registration of(LeaseHandle handle) {
+        return ((Handle) handle).registration();
     }
 
     public InstanceId id() {
@@ -67,11 +84,7 @@ public final class Registration implements AutoCloseable {
 
     /** Returns the current state. It is {@code LOST} as soon as the lease has run out, for example during a pause. */
     public RegistrationState state() {
-        LeaseState.View now = lease.view();
-        boolean expired = now.state() == RegistrationState.REGISTERED
-                && keeper.nanos() - now.renewedAtNanos()
-                        > now.grant().orElseThrow().lease().toNanos();
-        return expired ? RegistrationState.LOST : now.state();
+        return keeper.state(lease);
     }
 
     /** Returns the most recent lease grant, or empty before the first one. */
@@ -174,7 +187,13 @@ public final class Registration implements AutoCloseable {
         return id() + " " + state();
     }
 
-    CompletionStage<LeaseGrant> firstResponse() {
+    /**
+     * Returns the outcome of the first attempt. After a failure, the client may keep trying.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletionStage<LeaseGrant> firstResponse() {
         return keeper.callbacks().on(lease.firstResponse());
     }
 
@@ -207,9 +226,8 @@ public final class Registration implements AutoCloseable {
         return stage;
     }
 
-    /** Returns the mutable map behind {@link #pendingConcepts}. */
-    Map<String, String> pendingReasons() {
-        return pendingReasons;
+    void addConcepts(ClientRuntime runtime, Function<String, CompletableFuture<Iri>> resolver, List<String> concepts) {
+        new PendingConcepts(resolver, runtime, keeper, lease, pendingReasons, concepts).start();
     }
 
     LeaseState lease() {
@@ -222,5 +240,47 @@ public final class Registration implements AutoCloseable {
                     + "; register it separately");
         }
         return instance;
+    }
+
+    private record Handle(Registration registration, RegistrationListener listener) implements LeaseHandle {
+        @Override
+        public Instance instance() {
+            return registration.instance();
+        }
+
+        @Override
+        public RegistrationState state() {
+            return registration.state();
+        }
+
+        @Override
+        public void onRegistered(LeaseGrant grant) {
+            listener.onRegistered(registration, grant);
+        }
+
+        @Override
+        public void onReregistered() {
+            listener.onReregistered(registration);
+        }
+
+        @Override
+        public void onRefused(RegistryException error) {
+            listener.onRefused(registration, error);
+        }
+
+        @Override
+        public void onSuperseded() {
+            listener.onSuperseded(registration);
+        }
+
+        @Override
+        public void onStandby() {
+            listener.onStandby(registration);
+        }
+
+        @Override
+        public void onLost() {
+            listener.onLost(registration);
+        }
     }
 }

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.client.internal.config.ClientVariables;
+import io.tagbahn.client.internal.config.Ranges;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -26,7 +28,8 @@ import java.util.Optional;
  * @param inference client-side inference
  * @param nodes node discovery and selection
  * @param kept the discovery cache
- * @param tls TLS settings; empty for plaintext connections
+ * @param tls TLS settings; empty for plaintext connections, which carry a token only on loopback unless TLS is
+ *     {@linkplain #withTls(boolean) turned off}
  * @param trace supplies the trace context of each call
  * @param namespace if empty, the token's namespace if it has exactly one, and otherwise {@code default}
  * @param fallback whether a lookup that finds nothing may be answered from the namespace's fallback list
@@ -47,7 +50,7 @@ public record RegistryClientConfig(
         boolean fallback) {
 
     /** A local node's default address. */
-    public static final HostPort REGISTRY_DEFAULT = HostPort.parse("127.0.0.1:21300");
+    public static final HostPort REGISTRY_DEFAULT = ClientVariables.REGISTRY_DEFAULT;
 
     private static final int REGISTRIES_MAX = 64;
 
@@ -66,35 +69,6 @@ public record RegistryClientConfig(
         context(caller, Optional.empty(), Optional.empty(), namespace, fallback); // validates the name
     }
 
-    /** Creates a configuration that names no namespace. */
-    public RegistryClientConfig(
-            List<HostPort> registries,
-            Optional<String> caller,
-            TokenSource token,
-            CallConfig call,
-            LeaseConfig lease,
-            ConnectionConfig connection,
-            InferenceConfig inference,
-            NodesConfig nodes,
-            KeptConfig kept,
-            Optional<TlsConfig> tls,
-            TraceSource trace) {
-        this(
-                registries,
-                caller,
-                token,
-                call,
-                lease,
-                connection,
-                inference,
-                nodes,
-                kept,
-                tls,
-                trace,
-                Optional.empty(),
-                true);
-    }
-
     /** Returns a configuration for {@link #REGISTRY_DEFAULT} with default settings, no token and no TLS. */
     public static RegistryClientConfig defaults() {
         return new RegistryClientConfig(
@@ -108,7 +82,9 @@ public record RegistryClientConfig(
                 NodesConfig.defaults(),
                 KeptConfig.defaults(),
                 Optional.empty(),
-                TraceSource.NONE);
+                TraceSource.NONE,
+                Optional.empty(),
+                true);
     }
 
     /**
@@ -122,6 +98,7 @@ public record RegistryClientConfig(
      *       that holds it.
      *   <li>{@code TAGBAHN_TLS_CA}: use TLS, and trust the CAs in this PEM file.
      *   <li>{@code TAGBAHN_TLS}: if {@code true}, use TLS and trust the JVM's CAs, unless {@code TAGBAHN_TLS_CA} is set.
+     *       If {@code false}, {@linkplain #withTls(boolean) turn TLS off}.
      * </ul>
      *
      * @throws InvalidArgument if a value is invalid; the message names the variable
@@ -129,7 +106,21 @@ public record RegistryClientConfig(
      * @since 0.8.0
      */
     public static RegistryClientConfig fromEnvironment() {
-        return ClientVariables.configOfProcess();
+        return of(ClientVariables.ofProcess());
+    }
+
+    /**
+     * Returns the default configuration with all the variables applied.
+     *
+     * @hidden
+     */
+    @Internal
+    public static RegistryClientConfig of(ClientVariables variables) {
+        RegistryClientConfig config = defaults()
+                .withRegistries(variables.registries())
+                .withToken(variables.token().orElse(TokenSource.NONE));
+        config = variables.namespace().map(config::withNamespace).orElse(config);
+        return variables.tls().map(config::withTls).orElse(variables.isTlsOff() ? config.withTls(false) : config);
     }
 
     /**
@@ -138,15 +129,16 @@ public record RegistryClientConfig(
      * @throws InvalidArgument if an address is invalid
      */
     public static List<HostPort> parseRegistries(String... registries) {
-        return Arrays.stream(registries)
-                .flatMap(text -> Arrays.stream(text.split(",", -1)))
-                .map(String::strip)
-                .map(HostPort::parse)
-                .toList();
+        return ClientVariables.parseAddresses(registries);
     }
 
-    /** Returns the context of a new call. */
-    CallContext context(Optional<String> currentToken, Optional<String> traceParent) {
+    /**
+     * Returns the context of a new call.
+     *
+     * @hidden
+     */
+    @Internal
+    public CallContext context(Optional<String> currentToken, Optional<String> traceParent) {
         return context(caller, currentToken, traceParent, namespace, fallback);
     }
 
@@ -200,7 +192,7 @@ public record RegistryClientConfig(
 
     public RegistryClientConfig withToken(TokenSource newToken) {
         Builder copy = new Builder(this);
-        copy.token = newToken;
+        copy.token = newToken.withTlsOff(token.isTlsOff());
         return copy.build();
     }
 
@@ -244,6 +236,21 @@ public record RegistryClientConfig(
     public RegistryClientConfig withTls(TlsConfig newTls) {
         Builder copy = new Builder(this);
         copy.tls = Optional.of(newTls);
+        return copy.build();
+    }
+
+    /**
+     * Returns a copy with TLS turned on or off. If it is on and has no settings yet, the JVM's CAs are trusted.
+     *
+     * <p>Turning it off lets the client send its token unencrypted to any node. By default, it does so only on loopback, and treats
+     * other nodes as unreachable.
+     *
+     * @since 0.9.0
+     */
+    public RegistryClientConfig withTls(boolean enabled) {
+        Builder copy = new Builder(this);
+        copy.tls = enabled ? Optional.of(tls.orElseGet(TlsConfig::defaults)) : Optional.empty();
+        copy.token = token.withTlsOff(!enabled);
         return copy.build();
     }
 

@@ -2,7 +2,10 @@
 package io.tagbahn.client;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.client.internal.runtime.ClientRuntime;
 import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.InventoryNode;
+import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.model.CallerList;
 import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.ChangeVerdict;
@@ -28,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Lists services and instances with their health, including those that lookups omit. Obtain it from {@link RegistryClient#inventory}. Thread-safe.
@@ -37,15 +41,32 @@ import java.util.concurrent.CompletionStage;
 public final class RegistryInventory {
 
     /** The most ids in one call of {@link #withdrawnAsync}. */
-    public static final int WITHDRAWN_IDS_MAX = 1_000;
+    public static final int WITHDRAWN_IDS_MAX = InventoryNode.WITHDRAWN_IDS_MAX;
 
     private static final int FOUND_IDS_MAX = 100;
     private static final int LISTED_MAX = 1_000_000;
 
     private final ClientRuntime runtime;
+    private final Function<RegistryNode, InventoryNode> listings;
 
     RegistryInventory(ClientRuntime runtime) {
+        this(runtime, RegistryNode::inventory);
+    }
+
+    private RegistryInventory(ClientRuntime runtime, Function<RegistryNode, InventoryNode> listings) {
         this.runtime = runtime;
+        this.listings = listings;
+    }
+
+    /**
+     * Returns a view whose listings count as complete if all that they may lack are the registrations at nodes that are cut off. That can last
+     * for as long as a node is down, and a copy of the registry must not stand still meanwhile.
+     *
+     * @hidden
+     */
+    @Internal
+    public RegistryInventory ignoringIsolation() {
+        return new RegistryInventory(runtime, node -> node.inventory().ignoringIsolation());
     }
 
     /** Returns a page of services with their numbers of instances. Plain tags are not services. */
@@ -59,7 +80,7 @@ public final class RegistryInventory {
     }
 
     private CompletableFuture<ServicesPage> readServices(ServicesQuery query) {
-        return runtime.calls().read((node, context) -> node.inventory().services(query, context));
+        return runtime.calls().read((node, context) -> listings.apply(node).services(query, context));
     }
 
     /**
@@ -82,7 +103,7 @@ public final class RegistryInventory {
     }
 
     private CompletableFuture<InstancesPage> readInstances(InstanceSelector selector, Optional<String> cursor) {
-        return runtime.calls().read((node, context) -> node.inventory().instances(selector, cursor, context));
+        return runtime.calls().read((node, context) -> listings.apply(node).instances(selector, cursor, context));
     }
 
     /**
@@ -98,7 +119,6 @@ public final class RegistryInventory {
             InstancesPage page = runtime.awaitRead(
                     runtime.calls().read((node, context) -> node.inventory().find(part, context)));
             if (page.nextCursor().isPresent() || page.mayBeIncomplete()) {
-                // A node of an earlier release ignores the ids.
                 return among(all(InstanceSelector.ALL), requested);
             }
             found.addAll(among(page.instances(), part));

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.runtime.ClientRuntime;
 import io.tagbahn.client.internal.transport.Failures;
-import io.tagbahn.client.internal.transport.RegistryCalls;
+import io.tagbahn.client.internal.transport.NodeCall;
 import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.ConceptPage;
 import io.tagbahn.model.ConceptQuery;
@@ -35,25 +36,39 @@ public final class RegistryOntologies {
 
     private final ClientRuntime runtime;
     private final Duration timeout;
+    private final boolean force;
 
     RegistryOntologies(ClientRuntime runtime) {
-        this(runtime, TIMEOUT_DEFAULT);
+        this(runtime, TIMEOUT_DEFAULT, false);
     }
 
-    private RegistryOntologies(ClientRuntime runtime, Duration timeout) {
+    private RegistryOntologies(ClientRuntime runtime, Duration timeout, boolean force) {
         this.runtime = runtime;
         this.timeout = timeout;
+        this.force = force;
     }
 
     /** Returns a copy with a different deadline per call. The default is 60 s. */
     public RegistryOntologies withTimeout(Duration newTimeout) {
-        return new RegistryOntologies(runtime, newTimeout);
+        return new RegistryOntologies(runtime, newTimeout, force);
+    }
+
+    /**
+     * Returns a copy whose uploads and removals are applied even if they are known to do harm. Otherwise a change fails with {@code
+     * InvalidArgument} for the field {@code force} if a recent caller would lose its last host, or if a term in use would disappear.
+     * This does not override {@link ChangeOptions#ifSafe}.
+     *
+     * @since 0.9.0
+     */
+    public RegistryOntologies withForce() {
+        return new RegistryOntologies(runtime, timeout, true);
     }
 
     /**
      * Uploads and activates a document, replacing any document with the same IRI.
      *
-     * @throws RegistryException {@code InvalidArgument} if the document is invalid, with line and column if known
+     * @throws RegistryException {@code InvalidArgument} if the document is invalid, with line and column if known, or if the change
+     *     {@linkplain #withForce would do harm}
      */
     public OntologyReceipt put(OntologyFile file) {
         return await(putting(file, ChangeOptions.APPLY));
@@ -89,7 +104,7 @@ public final class RegistryOntologies {
     }
 
     private CompletableFuture<OntologyReceipt> putting(OntologyFile file, ChangeOptions options) {
-        return call((node, context) -> node.semantics().putOntology(file, options, context));
+        return call((node, context) -> node.semantics().putOntology(file, options, force, context));
     }
 
     /**
@@ -153,7 +168,7 @@ public final class RegistryOntologies {
         return await(resolving(concept));
     }
 
-    CompletableFuture<Iri> resolving(String concept) {
+    private CompletableFuture<Iri> resolving(String concept) {
         return ConceptQuery.fullIri(concept)
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> searching(ConceptQuery.named(concept))
@@ -170,14 +185,15 @@ public final class RegistryOntologies {
     public void addConcepts(Registration registration, List<String> concepts) {
         concepts.forEach(ConceptQuery::fullIri);
         if (!concepts.isEmpty()) {
-            new PendingConcepts(this, runtime, registration, concepts).start();
+            registration.addConcepts(runtime, this::resolving, concepts);
         }
     }
 
     /**
      * Removes a document.
      *
-     * @throws RegistryException {@code NotFound} if no document has this IRI
+     * @throws RegistryException {@code NotFound} if no document has this IRI, or {@code InvalidArgument} if the removal
+     *     {@linkplain #withForce would do harm}
      */
     public void remove(Iri iri) {
         await(removing(iri));
@@ -189,7 +205,9 @@ public final class RegistryOntologies {
     }
 
     private CompletableFuture<Void> removing(Iri iri) {
-        return call((node, context) -> node.semantics().removeOntology(iri, context));
+        return call((node, context) -> node.semantics()
+                .removeOntology(iri, ChangeOptions.APPLY, force, context)
+                .thenAccept(receipt -> {}));
     }
 
     /**
@@ -207,10 +225,10 @@ public final class RegistryOntologies {
     }
 
     private CompletableFuture<OntologyReceipt> removing(Iri iri, ChangeOptions options) {
-        return call((node, context) -> node.semantics().removeOntology(iri, options, context));
+        return call((node, context) -> node.semantics().removeOntology(iri, options, force, context));
     }
 
-    private <T> CompletableFuture<T> call(RegistryCalls.NodeCall<T> call) {
+    private <T> CompletableFuture<T> call(NodeCall<T> call) {
         return runtime.calls().call(timeout, Criticality.NORMAL, call);
     }
 

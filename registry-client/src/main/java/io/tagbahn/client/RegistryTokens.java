@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import io.tagbahn.client.internal.transport.RegistryCalls;
+import io.tagbahn.client.internal.runtime.ClientRuntime;
+import io.tagbahn.client.internal.transport.NodeCall;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.NewToken;
 import io.tagbahn.model.RegistryException;
@@ -78,7 +79,7 @@ public final class RegistryTokens {
         return call((node, context) -> node.admin().revokeToken(id, context));
     }
 
-    private <T> CompletableFuture<T> call(RegistryCalls.NodeCall<T> call) {
+    private <T> CompletableFuture<T> call(NodeCall<T> call) {
         Duration timeout = runtime.config().call().writeTimeout();
         return runtime.calls().call(timeout, Criticality.NORMAL, call);
     }

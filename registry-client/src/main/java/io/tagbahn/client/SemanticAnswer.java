@@ -61,6 +61,18 @@ public record SemanticAnswer(
         this(matches, ontologyVersion, degraded, diagnostics, Freshness.NOW);
     }
 
+    /**
+     * Returns the row of each provider that a SPARQL selector has chosen, best first. Of several versions of a provider, the best counts.
+     *
+     * @since 0.9.0
+     */
+    public List<ProviderRow> rows() {
+        Map<String, ProviderRow> byProvider = new LinkedHashMap<>();
+        matches.forEach(
+                match -> match.row().text("provider").ifPresent(iri -> byProvider.putIfAbsent(iri, match.row())));
+        return List.copyOf(byProvider.values());
+    }
+
     /** Returns the instances of all matches, each once, in the order of its best match. */
     public List<Instance> instances() {
         Map<InstanceId, Instance> byId = new LinkedHashMap<>();

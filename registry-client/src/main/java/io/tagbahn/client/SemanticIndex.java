@@ -10,6 +10,7 @@ import io.tagbahn.client.internal.inference.OwnerThread;
 import io.tagbahn.client.internal.inference.QueryReports;
 import io.tagbahn.client.internal.inference.QueryReports.Selected;
 import io.tagbahn.client.internal.inference.RegistryIndex;
+import io.tagbahn.client.internal.runtime.ClientRuntime;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
@@ -17,11 +18,11 @@ import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.HostQuery;
-import io.tagbahn.semantics.Jena;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.semantics.internal.Jena;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -88,7 +89,7 @@ public final class SemanticIndex {
 
     /** Creates an index over ontologies that are already compiled. */
     public static SemanticIndex over(RegistryClient client, Closure closure) {
-        return new SemanticIndex(client.runtime(), new OntologySource.Fixed(closure));
+        return new SemanticIndex(client.runtime(), new OntologySource.Fixed(closure.compiled()));
     }
 
     /**

@@ -17,13 +17,19 @@ import java.util.List;
  *     the terms are identical or no explanation was requested. If the reasoner reads the tags, those about the subject of
  *     a derived step follow, each with the comment {@code # tag}
  * @param instances the live instances; at least one
+ * @param row for a SPARQL selector, the row that has placed the tag's provider; otherwise empty
  */
 public record SemanticMatch(
-        String tag, Degree degree, int distance, List<String> explanation, List<Instance> instances) {
+        String tag, Degree degree, int distance, List<String> explanation, List<Instance> instances, ProviderRow row) {
 
     public SemanticMatch {
         explanation = List.copyOf(explanation);
         instances = List.copyOf(instances);
+    }
+
+    /** Creates a match without a row. */
+    public SemanticMatch(String tag, Degree degree, int distance, List<String> explanation, List<Instance> instances) {
+        this(tag, degree, distance, explanation, instances, ProviderRow.NONE);
     }
 
     /** The steps of the explanation that a reasoner derived, without the comment that marks them. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.model.Secrets;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -17,6 +18,9 @@ import java.util.Optional;
 public record TlsConfig(Optional<Path> authorities, Optional<Path> certificate, Optional<Path> key) {
 
     public TlsConfig {
+        authorities.ifPresent(file -> Secrets.checkFileName("tls.authorities", file));
+        certificate.ifPresent(file -> Secrets.checkFileName("tls.certificate", file));
+        key.ifPresent(file -> Secrets.checkFileName("tls.key", file));
         if (certificate.isPresent() != key.isPresent()) {
             throw new IllegalArgumentException(
                     "certificate and key must be set together, got certificate " + certificate + " and key " + key);

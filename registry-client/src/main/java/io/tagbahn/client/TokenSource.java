@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.Secrets;
 import io.tagbahn.net.ReloadedFiles;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.Causes;
@@ -26,18 +28,30 @@ import org.slf4j.LoggerFactory;
  */
 public final class TokenSource {
 
+    private static final String ABSENT = "none";
+    private static final String FIXED = "fixed";
+
     /** Sends no token. */
-    public static final TokenSource NONE = new TokenSource("none", Optional::empty);
+    public static final TokenSource NONE = new TokenSource(ABSENT, Optional::empty);
 
     private static final Logger log = LoggerFactory.getLogger(TokenSource.class);
 
-    private static final String FIXED = "fixed";
     private static final int FILE_BYTES_MAX = 64 * 1024;
 
     private final String described;
     private final Supplier<Optional<String>> tokens;
 
+    /** Kept here because {@link RegistryClientConfig}, as a released record, cannot gain a component. */
+    private final boolean isTlsOff;
+
+    private volatile boolean hasSupplied;
+
     private TokenSource(String described, Supplier<Optional<String>> tokens) {
+        this(described, tokens, false);
+    }
+
+    private TokenSource(String described, Supplier<Optional<String>> tokens, boolean isTlsOff) {
+        this.isTlsOff = isTlsOff;
         this.described = described;
         this.tokens = tokens;
     }
@@ -68,13 +82,14 @@ public final class TokenSource {
      * The file may also contain blank lines and {@code #} comments.
      *
      * @throws UncheckedIOException if the file cannot be read now, or is larger than 64 KiB
-     * @throws InvalidArgument if the file's content is not a well-formed token
+     * @throws InvalidArgument if the file's content is not a well-formed token, or if its name is a token
      */
     public static TokenSource file(Path file) {
         return file(file, System::nanoTime);
     }
 
     static TokenSource file(Path file, LongSupplier nanos) {
+        Secrets.checkFileName("token file", file);
         TokenFile held = new TokenFile(file, nanos);
         return new TokenSource("file " + file, held::token);
     }
@@ -90,15 +105,52 @@ public final class TokenSource {
         return token;
     }
 
-    /** Returns whether the token never changes, so that reading it cannot block. */
-    boolean isFixed() {
-        return this == NONE || described.equals(FIXED);
+    /**
+     * Returns whether the token never changes, so that reading it cannot block.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean isFixed() {
+        return described.equals(ABSENT) || described.equals(FIXED);
     }
 
-    /** @throws RegistryFault if the supplier fails */
-    Optional<String> token() {
+    /**
+     * Returns whether the user has turned TLS off, so that the token may be sent unencrypted beyond loopback.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean isTlsOff() {
+        return isTlsOff;
+    }
+
+    TokenSource withTlsOff(boolean newTlsOff) {
+        return newTlsOff == isTlsOff ? this : new TokenSource(described, tokens, newTlsOff);
+    }
+
+    /**
+     * Returns whether a call may carry a token. A supplier may never have one.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean hasSupplied() {
+        return hasSupplied;
+    }
+
+    /**
+     * @throws RegistryFault if the supplier fails
+     * @hidden
+     */
+    @Internal
+    public Optional<String> token() {
         try {
-            return Objects.requireNonNull(tokens.get(), "it returned null instead of an Optional");
+            Optional<String> token = Objects.requireNonNull(tokens.get(), "it returned null instead of an Optional");
+            if (token.isPresent() && !hasSupplied) {
+                hasSupplied = true;
+            }
+            return token;
         } catch (Throwable e) {
             if (e instanceof InterruptedException) {
                 Thread.currentThread().interrupt();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.runtime.Subscription;
+
 /**
  * A subscription to a discovery result, active until it is closed.
  *
@@ -10,15 +12,15 @@ package io.tagbahn.client;
  */
 public final class Watch implements AutoCloseable {
 
-    private final Runnable stop;
+    private final Subscription subscription;
 
-    Watch(Runnable stop) {
-        this.stop = stop;
+    Watch(Subscription subscription) {
+        this.subscription = subscription;
     }
 
     /** Stops the watch and gives up the poll in flight. Idempotent. */
     @Override
     public void close() {
-        stop.run();
+        subscription.close();
     }
 }

@@ -20,8 +20,8 @@ public interface WatchListener<A> {
     void changed(A answer);
 
     /**
-     * Called when a poll fails, so the last result may be stale. The watch keeps retrying, except after
-     * {@code InvalidArgument} or the closing of the client, which end it.
+     * Called when a poll fails, so the last result may be stale. The watch keeps retrying until it or the client is closed, even
+     * after {@code InvalidArgument}, which a result that is too large can cause for a while.
      */
     default void failed(RegistryException error) {}
 

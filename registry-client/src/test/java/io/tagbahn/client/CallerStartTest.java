@@ -10,6 +10,7 @@ import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.Caller;
 import io.tagbahn.client.calls.HostRejected;
 import io.tagbahn.client.calls.Idempotency;
+import io.tagbahn.client.internal.runtime.SharedCopy;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.semantics.SparqlSelector;
@@ -54,7 +55,7 @@ final class CallerStartTest {
         RegistryClient view = registry.withCallbackExecutor(Runnable::run);
         Caller first = Caller.of(view, CHEAPEST);
         Caller second = Caller.of(registry, AT_LEAST);
-        SharedCopy shared = SharedCopy.acquire(registry);
+        SharedCopy shared = registry.engine().acquireCopy();
         shared.release();
         assertThat(first.awaitReady(PATIENCE)).isTrue();
         assertThat(first.hosts()).hasSize(1);

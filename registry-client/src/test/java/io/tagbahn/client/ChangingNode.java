@@ -104,7 +104,8 @@ public class ChangingNode implements SemanticNode {
     }
 
     @Override
-    public CompletionStage<OntologyReceipt> putOntology(OntologyFile file, ChangeOptions options, CallContext context) {
+    public CompletionStage<OntologyReceipt> putOntology(
+            OntologyFile file, ChangeOptions options, boolean force, CallContext context) {
         throw new UnsupportedOperationException();
     }
 
@@ -124,12 +125,8 @@ public class ChangingNode implements SemanticNode {
     }
 
     @Override
-    public CompletionStage<OntologyReceipt> removeOntology(Iri iri, ChangeOptions options, CallContext context) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletionStage<Void> removeOntology(Iri iri, CallContext context) {
+    public CompletionStage<OntologyReceipt> removeOntology(
+            Iri iri, ChangeOptions options, boolean force, CallContext context) {
         throw new UnsupportedOperationException();
     }
 }

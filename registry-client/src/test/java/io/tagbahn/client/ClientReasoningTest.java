@@ -172,7 +172,7 @@ class ClientReasoningTest {
     /** Frameworks such as Spring reflect on every class that they are given. */
     @Test
     void clientClassesLoadAndReflectWithoutJena() throws Exception {
-        URL[] withoutJena = Stream.of(SemanticIndex.class, Reasoning.class, Scheduler.class, Logger.class)
+        URL[] withoutJena = Stream.of(SemanticIndex.class, Reasoning.class, Iri.class, Scheduler.class, Logger.class)
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .toArray(URL[]::new);
         try (URLClassLoader loader = new URLClassLoader(withoutJena, ClassLoader.getPlatformClassLoader())) {

@@ -108,7 +108,8 @@ class DeployAmongDescriptionsTest {
 
         index.select(cheapest(1));
         assertThat(index.explain(cheapest(1), Set.of(), hosts))
-                .contains(own, "  stated: " + fact(":giro :rating :good") + ", by another host");
+                .contains(own)
+                .anyMatch(line -> line.startsWith("  left out by selectors: " + fact(":giro :rating :good")));
 
         registerPriceLists();
         index.select(cheapest(1));

@@ -79,6 +79,15 @@ record DrawnTaxonomy(boolean hasConceptTags, List<Concept> concepts) {
                         .toList());
     }
 
+    /** Takes a concept from its parents and equivalents. */
+    DrawnTaxonomy detaching(String name) {
+        return new DrawnTaxonomy(
+                hasConceptTags,
+                concepts.stream()
+                        .map(each -> each.name().equals(name) ? each.linking(names -> List.of()) : each)
+                        .toList());
+    }
+
     /** Gives a concept a new name, and lists the present one under {@code was}. */
     DrawnTaxonomy renaming(String name) {
         UnaryOperator<String> rename = each -> each.equals(name) ? "new-" + name : each;

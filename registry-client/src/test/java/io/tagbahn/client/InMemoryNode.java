@@ -158,7 +158,7 @@ public class InMemoryNode implements RegistryNode {
                 context,
                 () -> new NodeReport(
                         new NodeStatus(
-                                id, "test", true, 3, 0, 0, "", timer.elapsed().minus(startedAt)),
+                                id, "test", true, 3, 0, 0, "", timer.elapsed().minus(startedAt), Optional.empty()),
                         Optional.empty()));
     }
 

@@ -102,7 +102,7 @@ class InferenceAgreementTest {
             // The registry changes while the client cannot see it, and again afterwards.
             Collections.shuffle(registered, random);
             registered.subList(0, 4).forEach(Registration::deregister);
-            operator.ontologies().put(ontology(random));
+            operator.ontologies().withForce().put(ontology(random));
             link.restore();
             define(operator, "preview", List.of("default", "staging"));
             IntStream.range(INSTANCES, INSTANCES + 4).forEach(i -> register(operator, i, random));

@@ -6,14 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.internal.transport.Failures;
-import io.tagbahn.model.NotReady;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.RpcLimits;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.thrift.CatalogPage;
 import io.tagbahn.thrift.Discovery;
-import io.tagbahn.thrift.ServiceNamesResult;
 import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.thrift.TagDiscoveryResult;
 import io.tagbahn.thrift.WatchQuery;
@@ -24,9 +22,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,9 +40,8 @@ class InferenceOrderTest {
     private final CatalogPage replacement = new CatalogPage(List.of(tag(3)), List.of(tag(1)), "changed", false, false);
 
     /** Counts the requests for all tags, but not those that only test whether the node lists them. */
-    private final AtomicInteger listings = new AtomicInteger();
-
     private RpcServer server;
+
     private RegistryClient client;
 
     @BeforeEach
@@ -63,12 +58,6 @@ class InferenceOrderTest {
                                 .exceptionally(
                                         error -> WireErrors.fail(new Discovery.catalog_result(), Failures.of(error))
                                                 .orElseThrow()))
-                .<Discovery.serviceNames_args, Discovery.serviceNames_result>method(
-                        "serviceNames", Discovery.serviceNames_args::new, (arguments, call) -> {
-                            listings.addAndGet(arguments.getQuery().getLimit() == 1 ? 0 : 1);
-                            return CompletableFuture.completedFuture(new Discovery.serviceNames_result()
-                                    .setSuccess(new ServiceNamesResult(List.of(tag(1), tag(2)))));
-                        })
                 .<Discovery.watch_args, Discovery.watch_result>method(
                         "watch", Discovery.watch_args::new, (arguments, call) -> watch(arguments.getQuery()))
                 .<Discovery.tagDiscover_args, Discovery.tagDiscover_result>method(
@@ -120,20 +109,6 @@ class InferenceOrderTest {
 
         await().untilAsserted(() -> assertThat(ports(copy.discover(QUERY))).containsExactly(2));
         await().until(() -> copy.discover(QUERY).freshness().stale());
-    }
-
-    /** A node refuses the changes if a peer whose log it follows does not respond, and takes a new snapshot from other peers. */
-    @Test
-    void refusedChangesAreReplacedByANewSnapshot() {
-        change.completeExceptionally(new NotReady("a node did not respond", Optional.empty()));
-        SemanticIndex index = SemanticIndex.over(client, List.of());
-
-        for (int lookup = 0; lookup < 2; lookup++) {
-            SemanticAnswer answer = index.discover(QUERY);
-            assertThat(ports(answer)).containsExactly(2);
-            assertThat(answer.degraded()).isFalse();
-        }
-        assertThat(listings).hasValue(0);
     }
 
     @Test

@@ -83,7 +83,7 @@ class LeaseInterleavingsTest {
             random = new SplittableRandom(seed);
             client = new SimulatedClient(RegistryClientConfig.defaults(), 1 + random.nextInt(3), seed);
             client.nodes.forEach(node -> node.delayMax = Duration.ofMillis(1 + random.nextInt(400)));
-            registration = client.keeper.keep(BOOKS, tags("urn:v0"), RegistrationListener.NONE);
+            registration = Registration.keep(client.keeper, BOOKS, tags("urn:v0"), RegistrationListener.NONE);
         }
 
         void disturb() {

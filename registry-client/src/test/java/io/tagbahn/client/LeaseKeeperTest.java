@@ -75,7 +75,7 @@ class LeaseKeeperTest {
     }
 
     private Registration registered(String... tags) {
-        Registration registration = client.keeper.keep(BOOKS, tags(tags), events);
+        Registration registration = Registration.keep(client.keeper, BOOKS, tags(tags), events);
         client.timer.run(Duration.ofMillis(10));
         assertThat(registration.state()).isEqualTo(RegistrationState.REGISTERED);
         return registration;
@@ -111,7 +111,7 @@ class LeaseKeeperTest {
     void registrationRetriedAtOtherNodesCreatesOneEntry() {
         SimulatedClient own = new SimulatedClient(RegistryClientConfig.defaults(), 3, 5);
         own.nodes.forEach(node -> node.mute = true);
-        Registration registration = own.keeper.keep(BOOKS, tags("urn:a"), RegistrationListener.NONE);
+        Registration registration = Registration.keep(own.keeper, BOOKS, tags("urn:a"), RegistrationListener.NONE);
         own.timer.run(Duration.ofSeconds(8)); // the first attempts were executed, but their responses were lost
         assertThat(own.tally.attempts.sum()).isGreaterThan(1);
         assertThat(own.registry.tags(BOOKS.id())).containsExactly("urn:a");
@@ -128,7 +128,7 @@ class LeaseKeeperTest {
     @Test
     void allLeasesOfAClientShareOneHeartbeat() {
         for (int i = 0; i < 900; i++) {
-            client.keeper.keep(instance("s", 1000 + i), tags(), RegistrationListener.NONE);
+            Registration.keep(client.keeper, instance("s", 1000 + i), tags(), RegistrationListener.NONE);
         }
         client.timer.run(HEARTBEAT.multipliedBy(10));
         assertThat(client.registry.heartbeats).isBetween(10, 13);
@@ -138,7 +138,7 @@ class LeaseKeeperTest {
     @Test
     void leasesBeyondTheBatchLimitUseASecondCall() {
         for (int i = 0; i <= Heartbeat.LEASES_PER_CALL_MAX; i++) {
-            client.keeper.keep(instance("s", 1000 + i), tags(), RegistrationListener.NONE);
+            Registration.keep(client.keeper, instance("s", 1000 + i), tags(), RegistrationListener.NONE);
         }
         client.timer.run(LEASE.multipliedBy(5));
         assertThat(client.registry.entries).hasSize(Heartbeat.LEASES_PER_CALL_MAX + 1);
@@ -184,7 +184,7 @@ class LeaseKeeperTest {
         for (int i = 0; i < 100; i++) {
             SimulatedClient one =
                     new SimulatedClient(RegistryClientConfig.defaults(), 1, 1000 + i, client.timer, registry);
-            one.keeper.keep(instance("s", 1000 + i), tags("urn:t" + i), RegistrationListener.NONE);
+            Registration.keep(one.keeper, instance("s", 1000 + i), tags("urn:t" + i), RegistrationListener.NONE);
             clients.put(i, one);
         }
         client.timer.run(HEARTBEAT.multipliedBy(3));
@@ -202,7 +202,8 @@ class LeaseKeeperTest {
     @Test
     void reregistrationsAreSpreadOverTime() {
         IntStream.range(0, 100)
-                .forEach(i -> client.keeper.keep(instance("s", 1000 + i), tags(), RegistrationListener.NONE));
+                .forEach(i ->
+                        Registration.keep(client.keeper, instance("s", 1000 + i), tags(), RegistrationListener.NONE));
         client.timer.run(HEARTBEAT.multipliedBy(2));
         client.registry.restartEmpty();
         client.registry.registeredAt.clear();
@@ -223,7 +224,7 @@ class LeaseKeeperTest {
         }
         client.nodes.get(0).startedAt = client.timer.elapsed();
         client.restarts.connectionLost();
-        var unused = client.guard.read((node, context) -> node.members(context));
+        var _ = client.guard.read((node, context) -> node.members(context));
         client.timer.run(Duration.ofMillis(1_100));
         assertThat(client.registry.heartbeats).isEqualTo(2);
         assertThat(client.registry.holds(BOOKS.id())).isTrue();
@@ -321,7 +322,7 @@ class LeaseKeeperTest {
     @Test
     void refusedRegistrationEnds() {
         client.nodes.get(0).rejection = Optional.of(new Unauthorized("no"));
-        Registration registration = client.keeper.keep(BOOKS, tags(), events);
+        Registration registration = Registration.keep(client.keeper, BOOKS, tags(), events);
         client.timer.run(Duration.ofSeconds(60));
         assertThat(registration.state()).isEqualTo(RegistrationState.REFUSED);
         assertThat(events.told).containsExactly("refused");
@@ -333,7 +334,7 @@ class LeaseKeeperTest {
     @Test
     void registryThatComesUpLaterGetsTheRegistration() {
         cut();
-        Registration registration = client.keeper.keep(BOOKS, tags("urn:a"), events);
+        Registration registration = Registration.keep(client.keeper, BOOKS, tags("urn:a"), events);
         client.timer.run(Duration.ofMinutes(3));
         assertThat(registration.state()).isEqualTo(RegistrationState.REGISTERING);
         assertThat(client.nodes.get(0).calls.size()).isBetween(100, 400);
@@ -345,7 +346,7 @@ class LeaseKeeperTest {
     @Test
     void notReadyNodeIsRetriedAfterItsRetryAfter() {
         client.nodes.get(0).rejection = Optional.of(new NotReady("filling", Optional.of(Duration.ofSeconds(20))));
-        client.keeper.keep(BOOKS, tags("urn:a"), events);
+        Registration.keep(client.keeper, BOOKS, tags("urn:a"), events);
         client.timer.run(Duration.ofSeconds(20));
         assertThat(client.nodes.get(0).calls).hasSize(1);
         client.nodes.get(0).rejection = Optional.empty();
@@ -358,7 +359,7 @@ class LeaseKeeperTest {
         List<Tag> tags = IntStream.range(0, 30_001)
                 .<Tag>mapToObj(i -> Tag.parse("urn:t:" + i))
                 .toList();
-        Registration registration = client.keeper.keep(BOOKS, tags, events);
+        Registration registration = Registration.keep(client.keeper, BOOKS, tags, events);
         client.timer.run(Duration.ofMillis(20));
         assertThat(client.registry.history).hasSize(4);
         assertThat(client.registry.tags(BOOKS.id())).hasSize(30_001);
@@ -371,7 +372,7 @@ class LeaseKeeperTest {
         List<Tag> tags = IntStream.range(0, 30_000)
                 .<Tag>mapToObj(i -> Tag.parse("urn:t:" + i))
                 .toList();
-        client.keeper.keep(BOOKS, tags, events);
+        Registration.keep(client.keeper, BOOKS, tags, events);
         client.timer.runUntil(Duration.ofSeconds(1), () -> client.registry.history.size() == 1);
         cut();
         client.timer.run(Duration.ofSeconds(10));
@@ -387,7 +388,7 @@ class LeaseKeeperTest {
                 .<Tag>mapToObj(i -> Tag.parse("urn:t:" + i))
                 .toList();
         client.registry.refusedTags.add("urn:t:20005");
-        Registration registration = client.keeper.keep(BOOKS, tags, events);
+        Registration registration = Registration.keep(client.keeper, BOOKS, tags, events);
         client.timer.run(Duration.ofSeconds(1));
         assertThat(failure(registration.lease().firstResponse()))
                 .isInstanceOfSatisfying(
@@ -397,7 +398,7 @@ class LeaseKeeperTest {
     @Test
     void failedAttemptsDoNotEndTheWaitForTheFirstGrant() {
         cut();
-        Registration registration = client.keeper.keep(BOOKS, tags("urn:a"), events);
+        Registration registration = Registration.keep(client.keeper, BOOKS, tags("urn:a"), events);
         client.timer.run(Duration.ofMinutes(2));
         assertThat(failure(registration.lease().firstResponse())).isInstanceOf(Unreachable.class);
         assertThat(registration.lease().firstGrant()).isNotDone();
@@ -410,7 +411,7 @@ class LeaseKeeperTest {
     @Test
     void registrationThatEndsUngrantedEndsTheWaitForTheFirstGrant() {
         cut();
-        Registration registration = client.keeper.keep(BOOKS, tags("urn:a"), events);
+        Registration registration = Registration.keep(client.keeper, BOOKS, tags("urn:a"), events);
         client.timer.run(Duration.ofSeconds(20));
         CompletableFuture<Void> closed = client.keeper.close(Duration.ofSeconds(1));
         client.timer.run(Duration.ofSeconds(2));
@@ -436,14 +437,15 @@ class LeaseKeeperTest {
     @Test
     void closeDeregistersEverythingAndRejectsNewRegistrations() {
         for (int i = 0; i < 2 * LeaseKeeper.DEREGISTERING_MAX + 1; i++) {
-            client.keeper.keep(instance("s", 1000 + i), tags("urn:t"), RegistrationListener.NONE);
+            Registration.keep(client.keeper, instance("s", 1000 + i), tags("urn:t"), RegistrationListener.NONE);
         }
         client.timer.run(HEARTBEAT);
         CompletableFuture<Void> closed = client.keeper.close(Duration.ofSeconds(2));
         client.timer.run(Duration.ofMillis(100));
         assertThat(closed).isCompleted();
         assertThat(client.registry.entries).isEmpty();
-        assertThatThrownBy(() -> client.keeper.keep(BOOKS, tags(), events)).isInstanceOf(Unreachable.class);
+        assertThatThrownBy(() -> Registration.keep(client.keeper, BOOKS, tags(), events))
+                .isInstanceOf(Unreachable.class);
         client.timer.run(LEASE);
         assertThat(client.registry.entries).isEmpty();
     }
@@ -461,22 +463,23 @@ class LeaseKeeperTest {
     void registrationsHaveAMaximum() {
         SimulatedClient small = new SimulatedClient(
                 RegistryClientConfig.defaults().withLease(LeaseConfig.defaults().withRegistrationsMax(2)), 1, 3);
-        Registration first = small.keeper.keep(instance("a", 1), tags(), RegistrationListener.NONE);
-        small.keeper.keep(instance("b", 1), tags(), RegistrationListener.NONE);
-        assertThatThrownBy(() -> small.keeper.keep(instance("c", 1), tags(), RegistrationListener.NONE))
+        Registration first = Registration.keep(small.keeper, instance("a", 1), tags(), RegistrationListener.NONE);
+        Registration.keep(small.keeper, instance("b", 1), tags(), RegistrationListener.NONE);
+        assertThatThrownBy(() -> Registration.keep(small.keeper, instance("c", 1), tags(), RegistrationListener.NONE))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("2 registrations");
         CompletableFuture<Void> end = small.keeper.deregister(first.lease(), Duration.ofSeconds(1));
         small.timer.run(Duration.ofSeconds(1));
         assertThat(end).isCompleted();
-        assertThat(small.keeper.keep(instance("c", 1), tags(), RegistrationListener.NONE))
+        assertThat(Registration.keep(small.keeper, instance("c", 1), tags(), RegistrationListener.NONE))
                 .isNotNull();
     }
 
     @Test
     void sameInstanceCannotBeRegisteredTwiceAtOnce() {
         Registration registration = registered("urn:a");
-        assertThatThrownBy(() -> client.keeper.keep(BOOKS, tags(), events)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> Registration.keep(client.keeper, BOOKS, tags(), events))
+                .isInstanceOf(IllegalStateException.class);
         CompletableFuture<Void> end = client.keeper.deregister(registration.lease(), Duration.ofSeconds(1));
         client.timer.run(Duration.ofMillis(10));
         assertThat(end).isCompleted();
@@ -502,7 +505,7 @@ class LeaseKeeperTest {
 
     @Test
     void listenerThatThrowsStopsNothing() {
-        Registration registration = client.keeper.keep(BOOKS, tags("urn:a"), new RegistrationListener() {
+        Registration registration = Registration.keep(client.keeper, BOOKS, tags("urn:a"), new RegistrationListener() {
             @Override
             public void onRegistered(Registration registered, LeaseGrant grant) {
                 throw new IllegalStateException("on purpose");

@@ -106,7 +106,7 @@ class LongPollingTest {
         first.failure = Optional.of(new Unreachable("gone"));
         client.timer.run(Duration.ofSeconds(10));
         first.failure = Optional.empty();
-        var unused = client.guard.read((node, context) -> node.members(context)); // probes the node
+        var _ = client.guard.read((node, context) -> node.members(context)); // probes the node
         client.timer.run(Duration.ofSeconds(30));
         int elsewhere = calls() - first.calls.size();
         client.timer.run(Duration.ofMinutes(2));
@@ -123,7 +123,7 @@ class LongPollingTest {
         client.timer.run(Duration.ofSeconds(40));
         first.failure = Optional.of(new Overloaded("too many watches", Signal.TRY_ELSEWHERE, Optional.empty()));
         first.answersAfter = Duration.ofMillis(1);
-        var unused = client.guard.read((node, context) -> node.members(context));
+        var _ = client.guard.read((node, context) -> node.members(context));
         client.timer.run(Duration.ofSeconds(25));
         callbacks.runAll();
         assertThat(first.calls).hasSize(600);
@@ -267,7 +267,9 @@ class LongPollingTest {
         client.timer.run(Duration.ofMillis(200));
         callbacks.runAll();
         assertThat(errors).hasSize(1).first().isInstanceOf(InvalidArgument.class);
-        assertThat(calls()).isEqualTo(1);
+        assertThat(calls())
+                .as("a rejection may pass, so the watch keeps trying")
+                .isGreaterThan(1);
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,7 +51,8 @@ class ManyCallsTest {
     private static RegistryClientConfig limitedTo(int callsPendingMax) {
         Duration delay = Duration.ofMillis(50);
         return cluster.throughLinks()
-                .withConnection(new ConnectionConfig(PATIENCE, delay, delay, callsPendingMax, 1 << 20, false));
+                .withConnection(new ConnectionConfig(
+                        PATIENCE, delay, delay, callsPendingMax, 1 << 20, false, Optional.empty()));
     }
 
     private Watch watch(RegistryClient client, String service, int number) {

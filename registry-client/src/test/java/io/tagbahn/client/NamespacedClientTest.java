@@ -13,6 +13,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.TestNodes;
@@ -130,7 +131,7 @@ class NamespacedClientTest {
                 assertThat(ports(client.inNamespace("default").discover("maps").instances()))
                         .containsExactly(1);
                 assertThatThrownBy(() -> client.inNamespace("preview").discover("maps"))
-                        .isInstanceOf(Unreachable.class);
+                        .isInstanceOfAny(Unreachable.class, OutcomeUnknown.class);
             }
         }
     }

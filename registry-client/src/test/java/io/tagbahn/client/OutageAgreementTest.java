@@ -171,7 +171,7 @@ class OutageAgreementTest {
 
         link.cut();
         restartEmptyNode();
-        operator.ontologies().remove(new Iri("urn:shop"));
+        operator.ontologies().withForce().remove(new Iri("urn:shop"));
         register(1, 2, 3, 4, 5);
         link.restore();
         await().ignoreExceptionsInstanceOf(RegistryException.class)
@@ -181,7 +181,7 @@ class OutageAgreementTest {
 
         putOntology();
         assertThat(index.discover(PAYMENT).instances()).hasSize(5);
-        operator.ontologies().remove(new Iri("urn:shop"));
+        operator.ontologies().withForce().remove(new Iri("urn:shop"));
         await().until(() -> !index.discover(PAYMENT).ontologyVersion().equals(version));
     }
 

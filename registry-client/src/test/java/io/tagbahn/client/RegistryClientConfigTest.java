@@ -35,14 +35,15 @@ class RegistryClientConfigTest {
                                 Duration.ofSeconds(30),
                                 0.2,
                                 10),
-                        new LeaseConfig(Duration.ofSeconds(30), 0.8, Duration.ofSeconds(2), 10_000, 10_000),
+                        new LeaseConfig(Duration.ofSeconds(30), 0.8, Duration.ofSeconds(2), 10_000, 10_000, false),
                         new ConnectionConfig(
                                 Duration.ofSeconds(1),
                                 Duration.ofMillis(50),
                                 Duration.ofSeconds(1),
                                 1_024,
                                 16_384_000,
-                                false),
+                                false,
+                                Optional.empty()),
                         new InferenceConfig(
                                 Duration.ZERO, 1_000_000, 10_000, Duration.ofSeconds(5), Duration.ofSeconds(30)),
                         new NodesConfig(Locality.UNKNOWN, true, Duration.ofSeconds(30), 16),
@@ -54,7 +55,9 @@ class RegistryClientConfigTest {
                                 64 << 20,
                                 Optional.empty()),
                         Optional.empty(),
-                        TraceSource.NONE));
+                        TraceSource.NONE,
+                        Optional.empty(),
+                        true));
     }
 
     @Test
@@ -83,7 +86,7 @@ class RegistryClientConfigTest {
         refused("lease.duration", () -> LeaseConfig.defaults().withDuration(Duration.ofDays(25)));
         refused(
                 "lease.reregisterSpread must be between 0.0 and 1.0, got NaN",
-                () -> new LeaseConfig(Duration.ofSeconds(30), Double.NaN, Duration.ZERO, 1, 1));
+                () -> new LeaseConfig(Duration.ofSeconds(30), Double.NaN, Duration.ZERO, 1, 1, false));
         refused(
                 "lease.closeTimeout must be between PT0S and PT10M, got PT-1S",
                 () -> LeaseConfig.defaults().withCloseTimeout(Duration.ofSeconds(-1)));
@@ -100,7 +103,8 @@ class RegistryClientConfigTest {
                         Duration.ofSeconds(1),
                         1,
                         Integer.MAX_VALUE,
-                        false));
+                        false,
+                        Optional.empty()));
         refused("inference.tagsMaxAge", () -> InferenceConfig.defaults().withTagsMaxAge(Duration.ofDays(2)));
         refused("inference.entriesMax", () -> InferenceConfig.defaults().withEntriesMax(0));
         refused("number of registries", () -> RegistryClientConfig.defaults().withRegistries(List.of()));

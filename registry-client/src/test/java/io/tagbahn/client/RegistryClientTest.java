@@ -42,7 +42,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The client and a node, over a real connection. */
-@org.junit.jupiter.api.Tag("new-jdk")
 class RegistryClientTest {
 
     private static final String LIVRO = "http://example.org/obras#Livro";

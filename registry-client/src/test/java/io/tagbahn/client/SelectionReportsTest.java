@@ -9,21 +9,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.calls.Caller;
+import io.tagbahn.client.internal.inference.OntologyMirror;
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.ChangeVerdict;
 import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
+import io.tagbahn.model.OntologyImpact;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.Reasoning;
-import io.tagbahn.semantics.SelectionReport;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.description.JudgedDescriptions;
+import io.tagbahn.semantics.internal.SelectionReport;
+import io.tagbahn.semantics.internal.description.JudgedDescriptions;
+import io.tagbahn.semantics.internal.description.OwnedIri;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -47,6 +52,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the registry knows about callers that infer. Each test has a namespace of its own on two shared nodes. */
 @Tag("extended")
@@ -170,7 +177,7 @@ final class SelectionReportsTest {
         assertThat(drain(Arrays.copyOf(hosts, 11)).isSafe()).isTrue();
         assertThat(drain(hosts).strandedCallers())
                 .extracting(CallerRow::query)
-                .containsExactly("--sparql fastest.rq --bind days=20");
+                .containsExactly("--sparql fastest.rq --bind days=…");
 
         Stream.of(hosts).forEach(Registration::close);
         runJob(1, index -> index.select(FASTEST.with("days", 20)));
@@ -255,6 +262,43 @@ final class SelectionReportsTest {
     }
 
     @Test
+    void manyPairsOfTermsProtectEachTermAndBlockNoUnrelatedChange() {
+        int places = 80;
+        int origins = places / 2; // the others are destinations, so that no pair recurs in reverse
+        SparqlSelector selector = TestShop.selector("{ ?provider :settlementDays ?d FILTER (?from != ?to) }");
+        OntologyFile file = places(places);
+        admin.ontologies().put(file);
+        try {
+            deploy("acme", 1, 1);
+            runJob(
+                    0,
+                    index -> IntStream.range(0, origins * origins)
+                            .forEach(pair -> index.select(selector.withTurtle("from", ":place" + pair / origins)
+                                    .withTurtle("to", ":place" + (origins + pair % origins)))));
+
+            assertThat(breakingChanges(places(places + 1))).isEmpty();
+            assertThat(breakingChanges(places(places - 1)))
+                    .anyMatch(summary -> summary.contains("depends on") && summary.contains("place" + (places - 1)));
+        } finally {
+            admin.ontologies().withForce().remove(file.iri());
+        }
+    }
+
+    private static OntologyFile places(int count) {
+        String turtle = IntStream.range(0, count)
+                .mapToObj(place -> ":place" + place + " a owl:Class .")
+                .collect(Collectors.joining("\n"));
+        return new OntologyFile(new Iri("https://shop.example/places"), RdfFormat.TURTLE, utf8(turtle));
+    }
+
+    private static List<String> breakingChanges(OntologyFile file) {
+        return admin.ontologies().put(file, DRY_RUN).impact().orElseThrow().changes().stream()
+                .filter(OntologyImpact.Change::breaking)
+                .map(OntologyImpact.Change::summary)
+                .toList();
+    }
+
+    @Test
     void strandedCallerIsListedOnceHoweverManyValuesItHas() {
         Registration fast = deploy("acme", 1, 1);
         Registration slow = deploy("debit", 2, 50);
@@ -287,18 +331,163 @@ final class SelectionReportsTest {
     void oldReportWithOtherValuesStillCountsAndTheRefusalGivesItsAge() {
         Registration former = deploy("acme", 1, 9);
         deploy("debit", 2, 1);
-        reportFormerVersion(Duration.ofHours(3));
+        report(1, "--bind days=:few", Duration.ofHours(3), List.of("acme"), List.of());
         runJob(1, index -> index.select(FASTEST.with("days", 3)));
 
         assertThat(doubts(former)).contains("checkout", "3h", "--callers-since").doesNotContain("Try again");
     }
 
+    @Test
+    void eachHiddenValueIsProtectedAndCanBeUnmetAlthoughAllShareOneRow() {
+        Registration fast = deploy("acme", 1, 1);
+        Registration slow = deploy("debit", 2, 9);
+        Consumer<SemanticIndex> job =
+                index -> Stream.of(2, 20).forEach(days -> index.select(FASTEST.with("days", days)));
+        runJob(0, job);
+
+        assertThat(drain(fast).isSafe()).isFalse();
+        assertThat(drain(slow).isSafe()).isTrue();
+        assertThat(callers()).extracting(CallerRow::query).containsExactly("--sparql fastest.rq --bind days=…");
+
+        fast.close();
+        runJob(1, job);
+        runJob(1, index -> index.select(FASTEST.with("days", 20)));
+        assertThat(unmet()).hasSize(1);
+        assertThat(callers()).singleElement().matches(CallerRow::unmet);
+    }
+
+    @Test
+    void idOfAHiddenValueDependsOnNothingThatAJobsNextRunLacks() {
+        Registration host = deploy("acme", 1, 1);
+        SparqlSelector selector = FASTEST.with("days", 2);
+        var question = new SelectionReport.Question(
+                idOfFastest(),
+                SelectionReport.digest(selector.fingerprint()),
+                "--sparql fastest.rq",
+                "--bind days=…",
+                Optional.empty());
+        report(question, Duration.ofMinutes(5), List.of("acme"), List.of());
+        deploy("giro", 2, 1);
+        assertThat(drain(host).isSafe()).isFalse();
+
+        runJob(1, index -> index.select(selector));
+
+        assertThat(drain(host).isSafe()).isTrue();
+    }
+
+    @Test
+    void restartedCopyOutdatesOnlyTheHiddenValuesThatItMayHaveReportedAgain() {
+        List<io.tagbahn.model.Tag> fastTags = tagsOf("acme", 1);
+        List<io.tagbahn.model.Tag> slowTags = tagsOf("debit", 9);
+        Registration fast = deploy("acme", 1, 1);
+        Registration slow = deploy("debit", 2, 9);
+        List<io.tagbahn.model.Tag> judged =
+                Stream.concat(fastTags.stream(), slowTags.stream()).toList();
+        // The former process used two values. The new one has not yet been asked for the stricter one.
+        report(idOfFastest(), "--bind days=20", Duration.ZERO, typesOf(judged), judged);
+        Registration successor = deploy("giro", 3, 5);
+        try (RegistryClient client = connect(0);
+                SemanticCopy copy = SemanticCopy.of(client, FAST)) {
+            copy.select(FASTEST.with("days", 20));
+            assertThat(drain(fast, slow).isSafe()).isFalse();
+            report(idOfFastest(), "--bind days=2", Duration.ZERO, typesOf(fastTags), judged);
+            Registration second = deploy("wire", 4, 6);
+
+            await().until(() -> {
+                copy.runtime().review().toCompletableFuture().join();
+                return drain(fast, slow).strandedCallers().stream()
+                        .allMatch(row -> row.services().equals(List.of("acme")));
+            });
+            assertThat(drain(fast).isSafe())
+                    .as("only this provider is fast enough for the other value")
+                    .isFalse();
+            assertThat(drain(slow, successor, second).isSafe()).isTrue();
+            assertThat(callers()).hasSize(1);
+        }
+    }
+
+    @Test
+    void iriIsReportedOnlyIfATagHasHadIt() {
+        SparqlSelector accepting = SparqlSelector.parse(
+                "accepting.rq",
+                ("PREFIX : <" + NS + "> SELECT ?provider { ?provider :accepts ?currency }")
+                        .getBytes(StandardCharsets.UTF_8));
+        Registration host = deployPlain(1, TestShop.fact(":acme :accepts :XTS"));
+        try (RegistryClient client = connect(0)) {
+            SemanticIndex index = SemanticIndex.over(client, FAST);
+            Stream.of(":XTS", ":alice").forEach(term -> index.select(accepting.withTurtle("currency", term)));
+            await().untilAsserted(() -> assertThat(callers())
+                    .extracting(CallerRow::query)
+                    .containsExactly(
+                            "--sparql accepting.rq --bind currency=:XTS", "--sparql accepting.rq --bind currency=…"));
+
+            host.close();
+            index.select(accepting.withTurtle("currency", ":XTS"));
+
+            await().untilAsserted(() -> assertThat(unmet())
+                    .extracting(CallerRow::query)
+                    .containsExactly("--sparql accepting.rq --bind currency=:XTS"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            --bind a=:EUR --bind b=0.25 --bind c=<urn:x> | --bind a=:EUR --bind b=… --bind c=<urn:x>
+            --bind a=<mailto:ann@shop.example>           | --bind a=…
+            --bind a="ann --bind b=:ann" --bind c=true   | --bind a=…
+            --bind a="2027-01-05"^^xsd:date              | --bind a=…
+            --bind a=<https://shop.example/ann…          | --bind a=…
+            ann                                          | …
+            """)
+    void literalsOfAnEarlierClientAreHiddenAndStillProtected(String reported, String shown) {
+        Registration host = deploy("acme", 1, 1);
+
+        report(1, reported, Duration.ZERO, List.of("acme"), List.of());
+
+        assertThat(callers()).extracting(CallerRow::query).containsExactly("--sparql fastest.rq " + shown);
+        assertThat(drain(host).strandedCallers())
+                .extracting(CallerRow::query)
+                .containsExactly("--sparql fastest.rq " + shown);
+    }
+
+    private long idOfFastest() {
+        try (RegistryClient client = connect(0)) {
+            return SelectionReport.digest(
+                    new OntologyMirror(client.runtime(), Optional.of(FAST)).identity() + " " + FASTEST.text());
+        }
+    }
+
+    private static List<String> typesOf(List<io.tagbahn.model.Tag> tags) {
+        return tags.stream()
+                .map(io.tagbahn.model.Tag::spelling)
+                .filter(tag -> tag.endsWith("#card>"))
+                .toList();
+    }
+
     /** Reports that another version of fastest.rq has selected the service acme. */
     private void reportFormerVersion(Duration idle) {
-        String values = "--bind days=2";
+        report(1, "--bind days=2", idle, List.of("acme"), List.of());
+    }
+
+    /** Reports as a process of an earlier release does. */
+    private void report(
+            long id, String values, Duration idle, List<String> selected, List<io.tagbahn.model.Tag> judged) {
         var question = new SelectionReport.Question(
-                1, SelectionReport.digest(values), "--sparql fastest.rq", values, Optional.empty());
-        var report = new SelectionReport(question, List.of("acme"), List.of(), JudgedDescriptions.of(List.of()));
+                id, SelectionReport.digest(values), "--sparql fastest.rq", values, Optional.empty());
+        report(question, idle, selected, judged);
+    }
+
+    private void report(
+            SelectionReport.Question question,
+            Duration idle,
+            List<String> selected,
+            List<io.tagbahn.model.Tag> judged) {
+        List<String> descriptions = judged.stream()
+                .flatMap(tag -> OwnedIri.subjectOf(tag.spelling()).stream())
+                .map(OwnedIri::description)
+                .distinct()
+                .toList();
+        var report = new SelectionReport(question, selected, List.of(), JudgedDescriptions.of(descriptions));
         var delivery =
                 new SelectionReport.Delivery(report, List.of(new ServiceName("acme")), idle, OptionalLong.empty());
         try (RegistryClient client = connect(0)) {
@@ -321,10 +510,12 @@ final class SelectionReportsTest {
     }
 
     private Registration deploy(String service, int port, int settlementDays) {
+        return operator.register(SimulatedClient.instance(service, port), tagsOf(service, settlementDays));
+    }
+
+    private static List<io.tagbahn.model.Tag> tagsOf(String service, int settlementDays) {
         byte[] turtle = utf8(":" + service + " a :card ; :settlementDays " + settlementDays + " .");
-        return operator.register(
-                SimulatedClient.instance(service, port),
-                Description.read("provider.ttl", turtle).tags());
+        return Description.read("provider.ttl", turtle).tags();
     }
 
     private Registration deployPlain(int port, String... facts) {

@@ -19,8 +19,8 @@ import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
-import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.RdfFormat;
+import io.tagbahn.semantics.internal.OntologyParser;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.TestNodes;
 import java.io.IOException;
@@ -43,7 +43,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The flow of the thesis, on its case study. */
-@org.junit.jupiter.api.Tag("new-jdk")
 class SemanticIndexTest {
 
     private static final String NS = "http://example.org/obras#";

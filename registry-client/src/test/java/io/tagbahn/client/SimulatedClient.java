@@ -6,6 +6,7 @@ import io.tagbahn.client.internal.cache.MissingHosts;
 import io.tagbahn.client.internal.leases.LeaseKeeper;
 import io.tagbahn.client.internal.transport.Callbacks;
 import io.tagbahn.client.internal.transport.ClientCounters;
+import io.tagbahn.client.internal.transport.ContextSource;
 import io.tagbahn.client.internal.transport.NodePicker;
 import io.tagbahn.client.internal.transport.PollingContext;
 import io.tagbahn.client.internal.transport.RegistryCalls;
@@ -79,11 +80,10 @@ public final class SimulatedClient {
                 new Timing(timer, timer, random.split()),
                 new Callbacks(new DirectExecutor()),
                 timer,
-                Registration::new,
                 config.token().isFixed());
     }
 
-    public static RegistryCalls.ContextSource contextsOf(RegistryClientConfig config) {
+    public static ContextSource contextsOf(RegistryClientConfig config) {
         return timeout ->
                 CompletableFuture.completedFuture(config.context(config.token().token(), Optional.empty()));
     }

@@ -36,7 +36,7 @@ class StandbyTest {
 
     @BeforeEach
     void supersede() {
-        registration = client.keeper.keep(BOOKS, tags("own"), new RegistrationListener() {
+        registration = Registration.keep(client.keeper, BOOKS, tags("own"), new RegistrationListener() {
             @Override
             public void onStandby(Registration waiting) {
                 events.add("standby");

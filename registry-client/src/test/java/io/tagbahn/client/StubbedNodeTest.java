@@ -6,12 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.tagbahn.model.InstanceQuery;
-import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
-import io.tagbahn.model.QueryResult;
-import io.tagbahn.model.Rank;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
@@ -24,7 +20,6 @@ import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.TestNodes;
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.Discovery;
-import io.tagbahn.thrift.WatchResult;
 import io.tagbahn.wire.WireErrors;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -65,27 +60,14 @@ class StubbedNodeTest {
                                     assertThat(WireErrors.fail(result, error)).isPresent());
                             return CompletableFuture.completedFuture(result);
                         })
-                .<Discovery.query_args, Discovery.query_result>method(
-                        "query",
-                        Discovery.query_args::new,
-                        (arguments, call) -> CompletableFuture.completedFuture(
-                                new Discovery.query_result().setSuccess(resultOfOlderNode())))
                 .<Discovery.watch_args, Discovery.watch_result>method(
                         "watch", Discovery.watch_args::new, (arguments, call) -> {
-                            if (arguments.getQuery().getTarget().isSetQuery()) {
-                                return CompletableFuture.completedFuture(new Discovery.watch_result()
-                                        .setSuccess(new WatchResult("w1", true).setQuery(resultOfOlderNode())));
-                            }
                             waiting.incrementAndGet();
                             return new CompletableFuture<>();
                         })
                 .build();
         server = RpcServer.start(
                 loops, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), service, RpcLimits.defaults());
-    }
-
-    private static io.tagbahn.thrift.QueryResult resultOfOlderNode() {
-        return new io.tagbahn.thrift.QueryResult(List.of(), 0, "v1");
     }
 
     @AfterEach
@@ -110,35 +92,6 @@ class StubbedNodeTest {
             assertThatThrownBy(client::members).isInstanceOf(RegistryFault.class);
             assertThat(server.stats().connectionsOpen()).isEqualTo(2);
             assertThat(watch).isNotNull();
-        }
-    }
-
-    @Test
-    void resultOfANodeThatIgnoresModeAndRankIsAnError() {
-        InstanceQuery.Builder query = InstanceQuery.builder().all("books");
-        try (RegistryClient client = RegistryClient.connect(config())) {
-            assertThat(client.query(query.build()).total()).isZero();
-            assertThatThrownBy(() -> client.query(query.mode(MatchMode.ANY).build()))
-                    .isInstanceOf(RegistryFault.class)
-                    .hasMessageContaining("upgrade");
-
-            List<Object> events = new CopyOnWriteArrayList<>();
-            WatchListener<QueryResult> listener = new WatchListener<>() {
-                @Override
-                public void changed(QueryResult result) {
-                    events.add(result);
-                }
-
-                @Override
-                public void failed(RegistryException error) {
-                    events.add(error);
-                }
-            };
-            Watch watch = client.watch(
-                    query.mode(MatchMode.SPECIALISE).rank(Rank.RELEVANCE).build(), listener);
-            await().until(() -> !events.isEmpty());
-            watch.close();
-            assertThat(events.get(0)).isInstanceOf(RegistryFault.class);
         }
     }
 

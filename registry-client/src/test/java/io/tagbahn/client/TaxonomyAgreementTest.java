@@ -4,6 +4,7 @@ package io.tagbahn.client;
 import static io.tagbahn.client.TestShop.NS;
 import static io.tagbahn.client.TestShop.ports;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.CallerRow;
@@ -90,11 +91,12 @@ final class TaxonomyAgreementTest {
                     .toList();
 
             assertThat(operator.ontologies()
+                            .withForce()
                             .put(OntologyFile.taxonomy(SHOP, taxonomy.yaml()))
                             .warnings())
                     .isEmpty();
             List<String> ranking = assertAgreement(taxonomy);
-            operator.ontologies().put(new OntologyFile(SHOP, RdfFormat.TURTLE, taxonomy.releasedTurtle()));
+            operator.ontologies().withForce().put(new OntologyFile(SHOP, RdfFormat.TURTLE, taxonomy.releasedTurtle()));
 
             assertThat(assertAgreement(taxonomy)).as("%s", taxonomy).isEqualTo(ranking);
             hosts.forEach(Registration::close);
@@ -143,12 +145,61 @@ final class TaxonomyAgreementTest {
                     refusals.add(receipt.refused());
                     if (!receipt.refused()) {
                         assertAllHaveHosts(running, changed);
-                        operator.ontologies().put(OntologyFile.taxonomy(SHOP, taxonomy.yaml()));
+                        operator.ontologies().withForce().put(OntologyFile.taxonomy(SHOP, taxonomy.yaml()));
                     }
                 }
             }
             assertThat(refusals).contains(true, false);
         }
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void changeIsRefusedByDefaultExactlyIfASelectorLosesItsLastHost(long seed) {
+        Random random = new Random(seed);
+        DrawnTaxonomy taxonomy = DrawnTaxonomy.draw(random);
+        operator.ontologies().put(OntologyFile.taxonomy(SHOP, taxonomy.yaml()));
+        List<DrawnTaxonomy.Concept> narrower = taxonomy.concepts().stream()
+                .filter(each -> !each.parents().isEmpty())
+                .toList();
+        List<Boolean> refusals = new ArrayList<>();
+        for (int provider = 0; provider < 2; provider++) {
+            deploy("a :" + narrower.get(random.nextInt(narrower.size())).name());
+            refusals.addAll(assertExactRefusals(taxonomy));
+        }
+        assertThat(refusals).contains(true, false);
+    }
+
+    /** Selects by each name, and then tries to detach and to rename each concept. Returns which changes were refused. */
+    private List<Boolean> assertExactRefusals(DrawnTaxonomy taxonomy) {
+        OntologyFile original = OntologyFile.taxonomy(SHOP, taxonomy.yaml());
+        List<String> names = taxonomy.names();
+        List<SparqlSelector> running;
+        // Closing a client waits for its reports.
+        try (RegistryClient caller = RegistryClient.connect(cluster.direct().withCaller("checkout"))) {
+            SemanticIndex index = SemanticIndex.over(caller, DEFAULT);
+            running = names.stream()
+                    .map(name -> TestShop.selector("{ ?provider a :" + name + " }"))
+                    .filter(selector -> !index.select(selector).matches().isEmpty())
+                    .toList();
+        }
+
+        List<Boolean> refusals = new ArrayList<>();
+        for (String name : names) {
+            for (DrawnTaxonomy changed : List.of(taxonomy.detaching(name), taxonomy.renaming(name))) {
+                SemanticIndex oracle = indexOf(changed);
+                boolean cutsOff = running.stream()
+                        .anyMatch(selector -> oracle.select(selector).matches().isEmpty());
+                Throwable refusal =
+                        catchThrowable(() -> operator.ontologies().put(OntologyFile.taxonomy(SHOP, changed.yaml())));
+                assertThat(refusal != null)
+                        .as("%s for %s in %s", refusal, name, changed)
+                        .isEqualTo(cutsOff);
+                refusals.add(cutsOff);
+                operator.ontologies().withForce().put(original);
+            }
+        }
+        return refusals;
     }
 
     /** Binds some names once each, before or after the values that get rows of their own. Returns those that have found a host. */
@@ -174,15 +225,19 @@ final class TaxonomyAgreementTest {
     private void forgetOldValues(SemanticCopy copy, SparqlSelector query) {
         deploy("a :bystander ; :limit 1");
         await().until(() -> {
-            copy.review().toCompletableFuture().join();
+            copy.runtime().review().toCompletableFuture().join();
             return callers().stream().anyMatch(row -> row.query().contains(query.name() + " (only the last"));
         });
     }
 
-    /** Asks with a copy of the taxonomy, because such a reasoning reports no terms that could block the next change. */
+    /** Returns an index with a copy of the taxonomy, because such a reasoning reports no terms that could block the next change. */
+    private SemanticIndex indexOf(DrawnTaxonomy taxonomy) {
+        return SemanticIndex.over(
+                operator, List.of(new OntologyReader().read(taxonomy.yaml()).ontology()), DEFAULT);
+    }
+
     private void assertAllHaveHosts(List<SparqlSelector> running, DrawnTaxonomy changed) {
-        SemanticIndex index = SemanticIndex.over(
-                operator, List.of(new OntologyReader().read(changed.yaml()).ontology()), DEFAULT);
+        SemanticIndex index = indexOf(changed);
         assertThat(running)
                 .allSatisfy(selector -> assertThat(index.select(selector).matches())
                         .as("%s in %s", selector, changed)

@@ -26,7 +26,8 @@ final class TokenFileTest {
     @ValueSource(strings = {"secret", "\uFEFFsecret\r\n", "# for CI\r\r secret # until May\r", "\"secret\"\u00A0\n\n"})
     void onlyTheTokenIsSent(String text) throws IOException {
         for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
-            Path file = Files.writeString(folder.resolve("token"), text, charset);
+            Path file = Files.writeString(
+                    folder.resolve("token"), charset.equals(StandardCharsets.UTF_8) ? text : "\uFEFF" + text, charset);
             assertThat(TokenSource.file(file).token()).contains("secret");
         }
     }

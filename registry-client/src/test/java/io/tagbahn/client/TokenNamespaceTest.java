@@ -21,8 +21,8 @@ import io.tagbahn.model.TokenRule;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.semantics.Ontology;
-import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.RdfFormat;
+import io.tagbahn.semantics.internal.OntologyParser;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.TestNodes;
@@ -138,7 +138,7 @@ class TokenNamespaceTest {
     void limitedTokenFollowsOnlyTheTagsAndFactsThatItMayRead() {
         InferenceAgreementTest.define(operator, "team", List.of());
         RegistryClient team = operator.inNamespace("team");
-        operator.ontologies().put(TestShop.ontology(""));
+        operator.ontologies().withForce().put(TestShop.ontology(""));
         team.register("cards", "10.0.0.1:1", TestShop.NS + "card", TestShop.fact(":card :settlementDays 1"));
         team.register("wallet", "10.0.0.1:2", TestShop.NS + "wallet", TestShop.fact(":wallet :settlementDays 1"));
         NewToken token = reader(
@@ -159,7 +159,7 @@ class TokenNamespaceTest {
 
             operator.ontologies().put(TestShop.ontology(":wallet rdfs:subClassOf :payment ."));
             awaitPorts.accept(List.of(1, 2));
-            operator.ontologies().put(TestShop.ontology(":wallet rdfs:subClassOf :shipping ."));
+            operator.ontologies().withForce().put(TestShop.ontology(":wallet rdfs:subClassOf :shipping ."));
             team.register("ledger", "10.0.0.1:3", TestShop.provider("ledger", 1));
             awaitPorts.accept(List.of(1));
         }
@@ -169,7 +169,7 @@ class TokenNamespaceTest {
     void limitedReaderMissesNoEntryThatAnOntologyHidDuringItsPoll() throws TException {
         InferenceAgreementTest.define(operator, "restored", List.of());
         OntologyFile original = TestShop.ontology(":wallet rdfs:subClassOf :payment .");
-        operator.ontologies().put(original);
+        operator.ontologies().withForce().put(original);
         List<Iri> concepts = List.of(new Iri(TestShop.NS + "payment"));
         NewToken token = reader("restored", new TokenLimits(List.of(), List.of(), List.of(), concepts));
         CatalogQuery query =
@@ -179,12 +179,12 @@ class TokenNamespaceTest {
             Discovery.Client stock = new Discovery.Client(new TBinaryProtocol(socket));
             stock.send_catalog(query.setToken(stock.catalog(query).getToken()).setWaitMillis(2_000));
 
-            operator.ontologies().put(TestShop.ontology(":wallet rdfs:subClassOf :shipping ."));
+            operator.ontologies().withForce().put(TestShop.ontology(":wallet rdfs:subClassOf :shipping ."));
             operator.inNamespace("restored").register("wallet", "10.0.0.1:1", TestShop.NS + "wallet");
             CatalogPage whileHidden = stock.recv_catalog();
             assertThat(whileHidden.getAdded()).isEmpty();
 
-            operator.ontologies().put(original);
+            operator.ontologies().withForce().put(original);
             assertThat(stock.catalog(query.setToken(whileHidden.getToken())).getAdded())
                     .containsExactly(TestShop.NS + "wallet");
         }

@@ -111,7 +111,10 @@ class ValuesPerCallTest {
         assertThat(called).containsOnly(2, 3);
         assertThat(caller.counters().retries()).isEqualTo(5);
         assertThat(call(501, 0)).isEqualTo(4);
-        assertThatThrownBy(() -> call(901, 0)).isInstanceOf(NoHosts.class).hasMessageContaining("min=901");
+        assertThatThrownBy(() -> call(901, 0))
+                .isInstanceOf(NoHosts.class)
+                .hasMessageContaining("min=…")
+                .hasMessageNotContaining("901");
     }
 
     @Tag("extended")
@@ -262,7 +265,7 @@ class ValuesPerCallTest {
 
     private void awaitReviews(BooleanSupplier condition) {
         await().until(() -> {
-            copy.review().toCompletableFuture().join();
+            copy.runtime().review().toCompletableFuture().join();
             return condition.getAsBoolean();
         });
     }
@@ -281,7 +284,7 @@ class ValuesPerCallTest {
         connect();
         SparqlSelector template = TestShop.selector("{ ?provider :offers [ :fee ?wanted ] }");
         List<String> warnings = new CopyOnWriteArrayList<>();
-        Logger log = Logger.getLogger("io.tagbahn.client.calls.RegistryFeed");
+        Logger log = Logger.getLogger("io.tagbahn.client.internal.calls.RegistryFeed");
         log.setFilter(entry -> warnings.add(entry.getMessage()));
         try (Caller byFee = Caller.of(copy, template)) {
             byFee.call(template.with("wanted", 5), PATIENCE, Idempotency.IDEMPOTENT, host -> host);

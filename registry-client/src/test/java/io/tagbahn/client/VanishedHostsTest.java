@@ -83,6 +83,7 @@ class VanishedHostsTest {
     private final List<Integer> crashed = new ArrayList<>();
     private Node node;
     private RegistryClient operator;
+    private RegistryClient limited;
     private SemanticCopy copy;
 
     @BeforeEach
@@ -93,7 +94,7 @@ class VanishedHostsTest {
         operator = connect(first.toNewToken(List.of()).token());
         TokenRequest request = TokenRequest.of(
                 TokenRule.parse("read tag-prefix=" + NS + " tag-prefix=urn:"), Optional.empty(), Optional.empty());
-        RegistryClient limited = connect(await().ignoreExceptions()
+        limited = connect(await().ignoreExceptions()
                 .until(() -> operator.tokens().create(request).token(), token -> true));
         copy = open(SemanticCopy.of(operator, List.of(), TestShop.rules("").withTags()));
         follow("name", operator, CallTarget.named("pay"));
@@ -271,18 +272,169 @@ class VanishedHostsTest {
         awaitAll(NONE);
     }
 
-    @Test
-    void lastHostThatGivesUpItsTagsGetsNoMoreCalls() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lastHostThatGivesUpItsTagsGetsNoMoreCalls(boolean isVisible) {
         register(host(1), 1, HOUR);
         awaitAll(1);
-        operator.advertise(new RegisterRequest(
-                host(1),
-                List.of(Tag.parse(NS + "stock")),
-                Optional.of(HOUR),
-                RegisterMode.REPLACE,
-                OptionalLong.empty()));
+        retag(host(1), isVisible ? NS + "stock" : "stock", HOUR);
         ways.keySet().removeIf(name -> name.endsWith("by name"));
 
+        awaitAll(NONE);
+    }
+
+    private void retag(Instance host, String tag, Duration lease) {
+        operator.advertise(new RegisterRequest(
+                host, List.of(Tag.parse(tag)), Optional.of(lease), RegisterMode.REPLACE, OptionalLong.empty()));
+    }
+
+    private void awaitVanished(Instance host) {
+        await().until(() -> operator.inventory().find(List.of(host.id())).stream()
+                .noneMatch(found -> found.instance().status() == InstanceStatus.UP));
+    }
+
+    /** Only the green host still qualifies when it vanishes, and does not crash. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void hostsThatGaveUpTheirTagsAreNotCalledAgainWhenAllVanish(boolean expire) throws IOException {
+        List<ServerSocket> listeners = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            listeners.add(open(new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress())));
+        }
+        List<Instance> hosts =
+                listeners.stream().map(VanishedHostsTest::checked).toList();
+        List<Instance> blue = hosts.subList(0, 2);
+        Instance green = hosts.get(2);
+        Instance last = hosts.get(3);
+        Duration lease = expire ? Duration.ofSeconds(3) : HOUR;
+        ways.keySet().removeIf(name -> name.endsWith("by name"));
+        for (int i = 0; i < hosts.size(); i++) {
+            register(hosts.get(i), 1 + i, HOUR);
+            if (i > 0) {
+                boolean isBlue = blue.contains(hosts.get(i - 1));
+                if (isBlue) {
+                    retag(hosts.get(i - 1), NS + "stock", HOUR);
+                } else if (expire) {
+                    register(green, i, lease);
+                } else {
+                    listeners.get(i - 1).close();
+                }
+            }
+            awaitOnly(hosts.get(i).port());
+        }
+        if (expire) {
+            blue.forEach(host -> retag(host, NS + "stock", lease));
+            register(last, 4, lease);
+        } else {
+            for (ServerSocket listener : listeners.subList(0, 2)) {
+                listener.close();
+            }
+            blue.forEach(this::awaitVanished);
+            listeners.get(3).close();
+        }
+        hosts.forEach(this::awaitVanished);
+        crashed.add(last.port());
+
+        awaitOnly(green.port());
+    }
+
+    @Test
+    void failingHostThatChangesItsTagsGetsCallsForAsLongAsItMatches() throws IOException {
+        operator.ontologies().put(TestShop.ontology(":wallet rdfs:subClassOf :payment . :stock a owl:Class ."));
+        ways.clear();
+        SemanticCopy current = open(SemanticCopy.of(operator, TestShop.rules("").withTags()));
+        follow("concept", operator, CallTarget.concept(NS + "payment"));
+        follow("concept with a limited token", limited, CallTarget.concept(NS + "payment"));
+        follow(
+                "query",
+                operator,
+                CallTarget.query(InstanceQuery.builder().all(NS + "payment").build()));
+        follow(
+                "concept in a copy",
+                Caller.of(current, TestShop.PAYMENT, CONFIG),
+                InstanceWatch.of(current, TestShop.PAYMENT, InstanceWatch.Listener.NONE));
+        ServerSocket listener = open(new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress()));
+        Instance host = checked(listener);
+        retag(host, CARD, HOUR);
+        awaitAll(host.port());
+        listener.close();
+        awaitVanished(host);
+        await().until(() -> current.discover(TestShop.PAYMENT).matches().isEmpty());
+
+        retag(host, NS + "wallet", HOUR);
+        // A host that the registry cannot judge is dropped 5 seconds after a change.
+        await().during(Duration.ofSeconds(7)).until(() -> {
+            ways.forEach((name, way) -> assertThat(portOf(way)).as(name).isEqualTo(host.port()));
+            return true;
+        });
+
+        retag(host, NS + "stock", HOUR);
+        awaitAll(NONE);
+    }
+
+    private void awaitOnly(int port) {
+        ways.forEach((name, way) -> await(name)
+                .ignoreException(NotSent.class)
+                .until(() -> Stream.generate(() -> portOf(way)).limit(30).allMatch(each -> each == port)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void vanishedHostIsJudgedByThePresentOntologies(boolean expires) throws IOException {
+        operator.ontologies().put(TestShop.ontology(""));
+        ways.clear();
+        SemanticCopy current = open(SemanticCopy.of(operator, TestShop.rules("").withTags()));
+        SparqlSelector selector =
+                TestShop.selector("{ ?provider a :card FILTER NOT EXISTS { ?provider :suspended true } }");
+        follow("concept", limited, CallTarget.concept(NS + "payment"));
+        TokenRequest request =
+                TokenRequest.of(TokenRule.parse("read concept=" + NS + "payment"), Optional.empty(), Optional.empty());
+        follow(
+                "the concept of its token",
+                connect(operator.tokens().create(request).token()),
+                CallTarget.concept(NS + "payment"));
+        follow(
+                "query",
+                limited,
+                CallTarget.query(InstanceQuery.builder().all(NS + "payment").build()));
+        follow(
+                "concept in a copy",
+                Caller.of(current, TestShop.PAYMENT, CONFIG),
+                InstanceWatch.of(current, TestShop.PAYMENT, InstanceWatch.Listener.NONE));
+        follow(
+                "selector",
+                Caller.of(current, selector, CONFIG),
+                InstanceWatch.of(current, selector, InstanceWatch.Listener.NONE));
+        ServerSocket listener = open(new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress()));
+        Instance host = checked(listener);
+        List<Tag> tags = Stream.concat(Stream.of(CARD), Stream.of(TestShop.describe(":acme a :card .")))
+                .map(Tag::parse)
+                .toList();
+        operator.advertise(
+                new RegisterRequest(host, tags, Optional.of(HOUR), RegisterMode.REPLACE, OptionalLong.empty()));
+        awaitAll(host.port());
+        if (expires) {
+            operator.advertise(new RegisterRequest(
+                    host, tags, Optional.of(Duration.ofSeconds(1)), RegisterMode.REPLACE, OptionalLong.empty()));
+        } else {
+            listener.close();
+        }
+        await().until(() -> current.select(selector).matches().isEmpty());
+
+        String earlier = current.select(selector).ontologyVersion();
+        operator.ontologies().put(TestShop.ontology(":wallet rdfs:subClassOf :payment . :giro :suspended true ."));
+        await().until(() -> !current.select(selector).ontologyVersion().equals(earlier));
+        awaitAll(host.port());
+
+        OntologyFile shop = TestShop.ontology("");
+        operator.ontologies()
+                .withForce()
+                .put(
+                        new OntologyFile(
+                                shop.iri(),
+                                shop.format(),
+                                TestShop.utf8(
+                                        ":card a owl:Class . :fast-payment a owl:Class . :wallet rdfs:subClassOf :payment . :acme :suspended true .")));
         awaitAll(NONE);
     }
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.runtime.ClientEnvironment;
+import io.tagbahn.client.internal.runtime.ClientRuntime;
+import io.tagbahn.client.internal.runtime.SharedResources;
 import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.concurrent.Scheduler;

@@ -5,8 +5,9 @@ import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.client.internal.runtime.ClientRuntime;
 import io.tagbahn.client.internal.transport.LookupQuery;
-import io.tagbahn.client.internal.transport.RegistryCalls;
+import io.tagbahn.client.internal.transport.NodeAffinity;
 import io.tagbahn.client.internal.transport.WatchDelta;
 import io.tagbahn.client.internal.transport.WatchUpdate;
 import io.tagbahn.model.DegradedReason;
@@ -314,7 +315,7 @@ class WatchDeltaTest {
                     .calls()
                     .longPoll(
                             PATIENCE,
-                            new RegistryCalls.NodeAffinity(),
+                            new NodeAffinity(),
                             (each, context) -> each.semantics().watch(target, token, true, Duration.ZERO, context));
         }
     }

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.Secrets;
 import io.tagbahn.net.RateLimitedLog;
 import io.tagbahn.text.Causes;
 import java.io.IOException;
@@ -110,7 +111,7 @@ final class AccessLog implements AutoCloseable {
                 json.writeStringField("caller", entry.caller());
                 json.writeStringField("callerName", entry.callerName());
                 json.writeStringField("method", entry.method());
-                json.writeStringField("path", entry.path());
+                json.writeStringField("path", Secrets.redact(entry.path()));
                 json.writeStringField("target", entry.target());
                 json.writeStringField(
                         "instance", instance == null ? null : instance.id().value());

@@ -2,10 +2,11 @@
 package io.tagbahn.router;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * The estimated memory that the calls of all listeners hold. Slow transfers are cut off first, because one of them takes as much as
- * fifty ordinary calls. Thread-safe.
+ * fifty ordinary calls. The tags and hosts that the router holds take their memory from the same room. Thread-safe.
  */
 public final class ClientMemory {
 
@@ -14,12 +15,23 @@ public final class ClientMemory {
             (int) Math.min(10_000, Runtime.getRuntime().maxMemory() / (24 << 10));
 
     private final AtomicLong bytes = new AtomicLong();
+    private final LongSupplier heldBytes;
     private final long bytesMax;
     private final long transferBytesMax;
 
+    /** Creates a limit that the router's tags and hosts do not lower. */
     public ClientMemory(long heapBytes) {
+        this(heapBytes, heapBytes, () -> 0);
+    }
+
+    /**
+     * @param oldGenerationBytes the part of the heap that can hold the buffers of a slow transfer, which live long
+     * @param heldBytes the memory of the tags and hosts
+     */
+    ClientMemory(long heapBytes, long oldGenerationBytes, LongSupplier heldBytes) {
+        this.heldBytes = heldBytes;
         this.bytesMax = heapBytes / 8 * 5;
-        this.transferBytesMax = heapBytes / 16 * 9;
+        this.transferBytesMax = oldGenerationBytes / 16 * 9;
     }
 
     /** Reserves memory for a call or its head. Returns false if there is none. */
@@ -38,7 +50,8 @@ public final class ClientMemory {
     }
 
     private boolean reserve(long amount, long max) {
-        if (bytes.addAndGet(amount) > max) {
+        // However large the data is, a quarter of the room stays.
+        if (bytes.addAndGet(amount) > max - Math.min(heldBytes.getAsLong(), max / 4 * 3)) {
             release(amount);
             return false;
         }

@@ -2,7 +2,7 @@
 package io.tagbahn.router;
 
 import io.tagbahn.client.calls.CallTarget;
-import io.tagbahn.client.calls.DeclaredSelection;
+import io.tagbahn.client.internal.calls.DeclaredSelection;
 import io.tagbahn.model.Namespace;
 import java.util.Optional;
 

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.internal.runtime.ClientHeap;
 import io.tagbahn.concurrent.NonBlockingOutput;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.concurrent.Watchdog;
@@ -35,7 +36,8 @@ public final class Dispatcher {
     private final @Nullable AccessLog accessLog;
     private final @Nullable Spans spans;
     private final Map<Protocol, TargetMeters> unrouted = new ConcurrentHashMap<>();
-    private final ClientMemory memory = new ClientMemory(Runtime.getRuntime().maxMemory());
+    private final ClientMemory memory =
+            new ClientMemory(Runtime.getRuntime().maxMemory(), ClientHeap.oldGenerationBytes(), ClientHeap::heldBytes);
     private final LongAdder active = new LongAdder();
     private volatile State state = State.STARTING;
 
@@ -49,8 +51,9 @@ public final class Dispatcher {
     Dispatcher(RegistryClient registry, RouterConfig config) {
         this.registry = registry;
         this.config = config;
-        this.targets = new TargetCache(registry, config.calls(), meters, timer, registry.ticker(), HOST_BYTES_MAX);
-        this.rateLimiter = new RateLimiter(config.rateLimit(), registry.ticker());
+        this.targets = new TargetCache(
+                registry, config.calls(), meters, timer, registry.engine().nanos(), HOST_BYTES_MAX);
+        this.rateLimiter = new RateLimiter(config.rateLimit(), registry.engine().nanos());
         this.spans = config.tracing().map(Spans::new).orElse(null);
         this.accessLog =
                 config.accessLog().map(out -> new AccessLog(out, meters)).orElse(null);
@@ -60,13 +63,13 @@ public final class Dispatcher {
         Gauge.builder("tagbahn.router.targets", targets, TargetCache::size)
                 .description("Targets that are being watched")
                 .register(meters);
-        this.watchdog = new Watchdog(Watchdog.LIMIT_DEFAULT, registry.ticker());
+        this.watchdog = new Watchdog(Watchdog.LIMIT_DEFAULT, registry.engine().nanos());
         watchdog.watch(timer.progress());
-        registry.threads().forEach(watchdog::watch);
+        registry.engine().threads().forEach(watchdog::watch);
         Gauge.builder("tagbahn.threads.stalled", watchdog, Watchdog::stalledCount)
                 .description(Watchdog.STALLED_HELP)
                 .register(meters);
-        FunctionCounter.builder("tagbahn.log.lines.dropped", this, unused -> NonBlockingOutput.droppedLines())
+        FunctionCounter.builder("tagbahn.log.lines.dropped", this, _ -> NonBlockingOutput.droppedLines())
                 .description(NonBlockingOutput.DROPPED_HELP)
                 .register(meters);
         sweepLater();
@@ -138,7 +141,7 @@ public final class Dispatcher {
     }
 
     public LongSupplier nanos() {
-        return registry.ticker();
+        return registry.engine().nanos();
     }
 
     /** Returns the router's rate limiter. */

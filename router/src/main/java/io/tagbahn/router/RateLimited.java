@@ -10,7 +10,11 @@ public final class RateLimited extends RuntimeException {
     private final Duration retryAfter;
 
     RateLimited(CallTarget target, Duration retryAfter) {
-        super("rate limit for " + target + " exceeded", null, false, false);
+        this("rate limit for " + target + " exceeded", retryAfter);
+    }
+
+    RateLimited(String message, Duration retryAfter) {
+        super(message, null, false, false);
         this.retryAfter = retryAfter;
     }
 

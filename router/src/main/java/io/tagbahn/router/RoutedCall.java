@@ -3,20 +3,24 @@ package io.tagbahn.router;
 
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.StatusCode;
+import io.tagbahn.client.ProviderRow;
 import io.tagbahn.client.calls.CallFailure;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.CalledHost;
 import io.tagbahn.client.calls.FailureKind;
-import io.tagbahn.client.calls.RelayedCall;
+import io.tagbahn.client.internal.calls.RelayedCall;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** One incoming call: its dispatch to an instance, and its metrics, access log line and span. Confined to one thread. */
@@ -64,30 +68,60 @@ public final class RoutedCall {
      *     {@link CallFailure}; cancel it to abandon the call
      */
     public <T> CompletableFuture<T> relay(CallTarget target, Duration timeout, RelayedCall<T> call) {
-        return relay(Destination.of(target), timeout, dispatcher.rateLimiter(), call);
+        return relay(Destination.of(target), null, timeout, dispatcher.rateLimiter(), call);
     }
 
-    /** Sends the call within another rate limit than the router's. */
+    /**
+     * Sends the call within another rate limit than the router's.
+     *
+     * @param values the destination's query with the values of the request, if it takes any
+     */
     public <T> CompletableFuture<T> relay(
-            Destination destination, Duration timeout, RateLimiter limiter, RelayedCall<T> call) {
+            Destination destination,
+            @Nullable SparqlSelector values,
+            Duration timeout,
+            RateLimiter limiter,
+            RelayedCall<T> call) {
+        return enter(destination, limiter, found -> {
+            Recorded<T> recorded = new Recorded<>(call, found);
+            return values == null
+                    ? found.relay.call(timeout, recorded)
+                    : found.relay.call(
+                            values,
+                            found.admission().admit(values, found.relay, destination.target()),
+                            timeout,
+                            recorded);
+        });
+    }
+
+    /** Lists the rows of a query instead of sending the call. The future completes on any thread. */
+    public CompletableFuture<List<ProviderRow>> rows(
+            Destination destination, SparqlSelector values, RateLimiter limiter) {
+        return enter(
+                destination,
+                limiter,
+                found -> found.relay.rows(values, found.admission().admit(values, found.relay, destination.target())));
+    }
+
+    private <T> CompletableFuture<T> enter(
+            Destination destination, RateLimiter limiter, Function<TargetCache.Entry, CompletableFuture<T>> work) {
         if (entry == null && !admit(CALL_BYTES)) {
             return CompletableFuture.failedFuture(new MemoryExhausted());
         }
-        TargetCache.Entry found;
         try {
-            found = dispatcher.targets().get(protocol, destination);
-        } catch (TooManyTargets | InvalidArgument e) {
+            TargetCache.Entry found = dispatcher.targets().get(protocol, destination);
+            if (entry != null) {
+                entry.release(startNanos);
+            }
+            found.retain();
+            entry = found;
+            long waitNanos = limiter.acquire(destination.target(), caller);
+            return waitNanos > 0
+                    ? CompletableFuture.failedFuture(new RateLimited(destination.target(), Duration.ofNanos(waitNanos)))
+                    : work.apply(found);
+        } catch (TooManyTargets | InvalidArgument | RateLimited e) {
             return CompletableFuture.failedFuture(e);
         }
-        if (entry != null) {
-            entry.release(startNanos);
-        }
-        found.retain();
-        entry = found;
-        long waitNanos = limiter.acquire(destination.target(), caller);
-        return waitNanos > 0
-                ? CompletableFuture.failedFuture(new RateLimited(destination.target(), Duration.ofNanos(waitNanos)))
-                : found.relay.call(timeout, new Recorded<>(call, found));
     }
 
     /** Reserves memory until the call ends, before it is relayed. Returns false if there is none. */

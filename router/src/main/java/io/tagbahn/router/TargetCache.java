@@ -3,12 +3,12 @@ package io.tagbahn.router;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.tagbahn.client.Demand;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.calls.CallerConfig;
-import io.tagbahn.client.calls.DeclaredSelection;
-import io.tagbahn.client.calls.Relay;
+import io.tagbahn.client.internal.calls.DeclaredSelection;
+import io.tagbahn.client.internal.calls.Relay;
+import io.tagbahn.client.internal.runtime.Demand;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.Diagnostics;
@@ -17,6 +17,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -67,6 +68,7 @@ final class TargetCache implements AutoCloseable {
         final String name;
         final Relay relay;
         final TargetMeters meters;
+        private volatile @Nullable ValueAdmission admission;
         private final Demand demand;
         private final AtomicInteger calls = new AtomicInteger();
         private volatile long usedNanos;
@@ -78,6 +80,16 @@ final class TargetCache implements AutoCloseable {
             this.relay = relay;
             this.meters = meters;
             this.usedNanos = nowNanos;
+        }
+
+        /** Created on first use, because most targets take no values. A race loses only the memory of one request. */
+        ValueAdmission admission() {
+            ValueAdmission known = admission;
+            if (known == null) {
+                known = new ValueAdmission();
+                admission = known;
+            }
+            return known;
         }
 
         /** Keeps the entry in the cache until {@link #release}. */
@@ -115,12 +127,6 @@ final class TargetCache implements AutoCloseable {
             return relay.registryError()
                     .filter(error -> error instanceof InvalidArgument || error instanceof NotFound)
                     .isPresent();
-        }
-
-        /** Returns whether the watch has given up. It keeps trying only for a concept name that does not resolve. */
-        private boolean isDead() {
-            return relay.registryError().orElse(null) instanceof InvalidArgument invalid
-                    && !invalid.field().equals("pattern");
         }
 
         private void close() {
@@ -199,23 +205,43 @@ final class TargetCache implements AutoCloseable {
         Demand demand = new Demand(nanos);
         Destination destination = key.destination();
         Relay relay = relay(key.protocol(), destination, demand);
-        String name = destination.label();
+        String name = unusedName(key);
         TargetMeters series = new TargetMeters(meters, key.protocol(), name);
         series.observe(relay);
         return new Entry(name, relay, series, demand, nanos.getAsLong());
     }
 
+    /** Selections that differ only in a hidden value have one label, as after an edit of a route, but must not share their meters. */
+    private String unusedName(Key key) {
+        String label = key.destination().label();
+        if (!key.isSelection()) {
+            return label;
+        }
+        Set<String> used = new HashSet<>();
+        entries.forEach((other, entry) -> {
+            if (other.protocol().equals(key.protocol())) {
+                used.add(entry.name);
+            }
+        });
+        String name = label;
+        for (int number = 2; used.contains(name); number++) {
+            name = label + " (" + number + ")";
+        }
+        return name;
+    }
+
     /** A selection stays a caller while it is idle, because the registry would otherwise judge drains by an outdated report. */
     private synchronized Relay relay(Protocol protocol, Destination destination, Demand demand) {
         if (destination.selection().isEmpty()) {
-            return Relay.of(demand.viewOf(registry), destination.target(), config, protocol.speaks(), timer);
+            return Relay.of(
+                    registry.withDemand(demand).engine(), destination.target(), config, protocol.speaks(), timer);
         }
         DeclaredSelection selection = destination.selection().get();
         SemanticCopy copy = copies.computeIfAbsent(
                 destination.copyKey().orElseThrow(),
                 key -> SemanticCopy.of(
                         key.namespace().map(registry::inNamespace).orElse(registry), selection.reasoning()));
-        return Relay.of(copy, selection.query(), config, protocol.speaks(), timer);
+        return Relay.of(copy.engine(), selection, config, protocol.speaks(), timer);
     }
 
     /** See {@link Dispatcher#prepare}. */
@@ -237,7 +263,7 @@ final class TargetCache implements AutoCloseable {
                 boolean isLoaded =
                         entry.relay.isListed() && (entry.relay.hostCount() > 0 || !entry.relay.mayBeIncomplete());
                 if (isLoaded && entry.relay.hostCount() == 0) {
-                    requireKnownTerms(entry);
+                    requireKnownTerms(key, entry);
                 }
                 isReady &= isLoaded;
             }
@@ -246,9 +272,15 @@ final class TargetCache implements AutoCloseable {
     }
 
     /** An empty selection with an unknown term is probably misspelt, and would fail every request of its route. */
-    private static void requireKnownTerms(Entry entry) {
+    private synchronized void requireKnownTerms(Key key, Entry entry) {
+        DeclaredSelection selection = key.destination().selection().orElseThrow();
         for (Diagnostic warning : Diagnostics.from(entry.relay.termWarnings()).entries()) {
-            if (warning.kind() == Diagnostic.Kind.UNKNOWN_TERM) {
+            if (warning.kind() == Diagnostic.Kind.UNKNOWN_TERM
+                    && (!selection.takesValues() || ((SparqlSelector) selection.query()).needs(warning.term()))) {
+                if (entry.calls.get() == 0) {
+                    entries.remove(key); // the next reload checks the terms again
+                    entry.close();
+                }
                 throw new InvalidArgument(
                         entry.name,
                         "selects nothing. Correct the query, or send SIGHUP once an ontology or a provider has its terms: "
@@ -283,7 +315,7 @@ final class TargetCache implements AutoCloseable {
         return pinned.stream().map(this::add).allMatch(entry -> entry.relay.isListed() || entry.isRefused());
     }
 
-    /** Drops idle targets, and dead ones so that they are tried again: a new ontology may make a name valid. */
+    /** Drops idle targets, and logs once why the registry refuses a route's target. */
     synchronized void sweep() {
         long now = nanos.getAsLong();
         entries.forEach((key, entry) -> {
@@ -301,8 +333,7 @@ final class TargetCache implements AutoCloseable {
                                         : error.getMessage())
                                 .orElse(""));
             }
-            // A copy tries a failed selection again by itself.
-            if ((entry.isDead() && !key.isSelection()) || (idle && !pinned.contains(key))) {
+            if (idle && !pinned.contains(key)) {
                 entries.remove(key);
                 entry.close();
             }

@@ -10,7 +10,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.tagbahn.client.calls.CallCounters;
-import io.tagbahn.client.calls.Relay;
+import io.tagbahn.client.internal.calls.Relay;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

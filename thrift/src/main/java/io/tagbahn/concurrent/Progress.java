@@ -90,7 +90,6 @@ public final class Progress {
     }
 
     /** Gives the benefit of the doubt to a thread that has not started, and on a JVM that cannot measure. */
-    @SuppressWarnings("deprecation") // Java 17 lacks the replacement of getId
     private boolean hasUsedCpu() {
         Thread known = thread;
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
@@ -98,7 +97,7 @@ public final class Progress {
             return true;
         }
         long beforeNanos = cpuNanos;
-        cpuNanos = threads.getThreadCpuTime(known.getId());
+        cpuNanos = threads.getThreadCpuTime(known.threadId());
         return cpuNanos - beforeNanos > WAKE_UP_NANOS_MAX;
     }
 

@@ -158,7 +158,7 @@ public final class EventLoops implements AutoCloseable {
             super(threads, factory, io);
             // This links the classes that run a scheduled task. Netty's global executor runs one a second after the
             // loops have ended. A servlet container refuses to load classes by then, and that thread would never exit.
-            var unused = schedule(() -> {}, 0, TimeUnit.NANOSECONDS);
+            var _ = schedule(() -> {}, 0, TimeUnit.NANOSECONDS);
         }
 
         @Override

@@ -68,7 +68,7 @@ public final class HandshakeQueue {
         if (!scheduled && !waiting.isEmpty()) {
             scheduled = true;
             // Unlike a plain task, a scheduled one lets the loop poll its sockets between two handshakes.
-            var unused = loop.schedule(this::startNext, 0, TimeUnit.NANOSECONDS);
+            var _ = loop.schedule(this::startNext, 0, TimeUnit.NANOSECONDS);
         }
     }
 

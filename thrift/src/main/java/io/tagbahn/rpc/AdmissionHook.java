@@ -2,6 +2,7 @@
 package io.tagbahn.rpc;
 
 import io.tagbahn.net.LoopTimes;
+import io.tagbahn.net.UnsentResponses;
 import java.util.Optional;
 import org.apache.thrift.TSerializable;
 
@@ -15,6 +16,21 @@ public interface AdmissionHook {
 
     /** Creates the admission state of one event loop. Called once per loop, on its thread. */
     PerLoop forLoop(LoopTimes times);
+
+    /** Returns the limit on the responses that clients have not read. Called once per server. */
+    default UnsentResponses unsentResponses() {
+        return UnsentResponses.unlimited();
+    }
+
+    /** Returns true if the method is a watch, whose large response waits for room among the {@link UnsentResponses}. */
+    default boolean isWatch(String method) {
+        return false;
+    }
+
+    /** Returns what replaces a large response for which there is no room, or empty to send it anyway, as for a write. */
+    default Optional<? extends TSerializable> noRoomResponse(String method) {
+        return Optional.empty();
+    }
 
     /** Returns a hook that admits every call. */
     static AdmissionHook open() {

@@ -26,6 +26,9 @@ final class CallInFlight {
     @Nullable
     TSerializable reply;
 
+    /** The size of the response, if it has found no room. */
+    int responseBytes;
+
     /** The next call with the same sequence id, whose response must follow this one's. */
     @Nullable
     CallInFlight next;

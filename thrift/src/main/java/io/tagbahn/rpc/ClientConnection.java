@@ -16,10 +16,12 @@ import io.tagbahn.rpc.PendingCall.Turn;
 import io.tagbahn.rpc.codec.BufferProtocol;
 import io.tagbahn.rpc.codec.MessageLimits;
 import io.tagbahn.text.Causes;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -69,6 +71,10 @@ final class ClientConnection {
 
     private @Nullable Channel channel;
     private boolean backingOff;
+
+    /** Whether the channel is unencrypted and leads beyond loopback. */
+    private boolean exposed;
+
     private int failedAttempts;
     private int lastSequenceId;
     private boolean reading;
@@ -132,6 +138,11 @@ final class ClientConnection {
             connect();
             return;
         }
+        Optional<RegistryException> refusal = exposed ? client.plaintextRefusal.get() : Optional.empty();
+        if (refusal.isPresent()) {
+            failWaiting(refusal.get());
+            return;
+        }
         long nowNanos = client.nanoTicker().getAsLong();
         ByteBuf batch = null;
         boolean any = false;
@@ -165,11 +176,6 @@ final class ClientConnection {
             // Cancelled before it was sent.
             deadlines.remove(call);
             call.end();
-            return;
-        }
-        if (call.connectionId != PendingCall.ANY_CONNECTION && call.connectionId != client.connectionsLost.get()) {
-            deadlines.remove(call);
-            fail(call, new Unreachable("connection to " + client.target() + " lost before " + call.method));
             return;
         }
         int start = batch.writerIndex();
@@ -210,6 +216,7 @@ final class ClientConnection {
     // ------------------------------------------------------------ responses
 
     private void receive(ByteBuf message) throws BrokenStream {
+        long decodedBytes = decodedBytes(message);
         protocol.readFrom(message);
         try {
             TMessage head;
@@ -225,10 +232,31 @@ final class ClientConnection {
                 return;
             }
             deadlines.remove(call);
-            receive(head, call);
+            Optional<RegistryException> refusal = decodedBytes == 0
+                    ? Optional.empty()
+                    : client.responseGuard.flatMap(guard -> guard.refusal(call.method, decodedBytes));
+            if (refusal.isPresent()) {
+                fail(call, refusal.get());
+            } else {
+                receive(head, call);
+            }
         } finally {
             protocol.done();
         }
+    }
+
+    /** Estimates the memory of a response that the {@link ResponseGuard} has to judge. Returns 0 for any other. */
+    private long decodedBytes(ByteBuf message) {
+        if (message.readableBytes() <= ResponseGuard.UNGUARDED_BYTES || client.responseGuard.isEmpty()) {
+            return 0;
+        }
+        MessageScanner scanner = new MessageScanner(form.compact(), limits);
+        try {
+            scanner.scan(message);
+        } catch (BrokenStream e) {
+            log.debug("a response is invalid, so its decoding will fail: {}", e.getMessage());
+        }
+        return scanner.decodedBytes();
     }
 
     private <R extends TBase<?, ?>> void receive(TMessage head, PendingCall<R> call) throws BrokenStream {
@@ -349,6 +377,9 @@ final class ClientConnection {
         lastFailure = null;
         reads++; // calls written to an earlier connection must not count against this one
         silent = false;
+        exposed = client.tls().isEmpty()
+                && !(opened.remoteAddress() instanceof InetSocketAddress peer
+                        && peer.getAddress().isLoopbackAddress());
         channel = opened;
         pump();
     }
@@ -474,6 +505,7 @@ final class ClientConnection {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // compares identities
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf bytes = (ByteBuf) message;
             if (channel != opened) {
@@ -518,6 +550,7 @@ final class ClientConnection {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // compares identities
         public void channelInactive(ChannelHandlerContext context) {
             framer.release();
             client.connectionsOpen.decrementAndGet();

@@ -29,7 +29,7 @@ final class ConnectionTimeouts {
     private long windowBytes;
     private boolean windowOpen;
     private long unwritableNanos;
-    private long bytesBeforeWritable = -1;
+    private long lastBacklogBytes = -1;
     private long closingNanos;
     private boolean closing;
 
@@ -71,7 +71,7 @@ final class ConnectionTimeouts {
 
     void writabilityChanged(boolean writable, long nowNanos) {
         unwritableNanos = nowNanos;
-        bytesBeforeWritable = writable ? -1 : Long.MAX_VALUE;
+        lastBacklogBytes = writable ? -1 : Long.MAX_VALUE;
     }
 
     long lastReadNanos() {
@@ -89,10 +89,10 @@ final class ConnectionTimeouts {
 
     /** Returns the timeout that has expired, or null. */
     @Nullable
-    CloseReason due(long nowNanos, int callsInFlight, int partialBytes, boolean writable, long bytesUntilWritable) {
+    CloseReason due(long nowNanos, int callsInFlight, int partialBytes, boolean writable, long backlogBytes) {
         if (!writable) {
-            if (bytesUntilWritable != bytesBeforeWritable) {
-                bytesBeforeWritable = bytesUntilWritable;
+            if (backlogBytes != lastBacklogBytes) {
+                lastBacklogBytes = backlogBytes;
                 unwritableNanos = nowNanos;
             }
             return nowNanos - unwritableNanos >= stalledFrameTimeoutNanos ? CloseReason.STALLED_READER : null;

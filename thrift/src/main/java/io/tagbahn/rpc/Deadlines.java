@@ -23,7 +23,7 @@ final class Deadlines {
 
     /** Returns the deadlines of a loop. They are discarded when the loop terminates. Thread-safe. */
     static Deadlines of(EventLoop loop, LongSupplier nanoTicker) {
-        return BY_LOOP.computeIfAbsent(loop, unused -> {
+        return BY_LOOP.computeIfAbsent(loop, _ -> {
             loop.terminationFuture().addListener(terminated -> BY_LOOP.remove(loop));
             return new Deadlines(loop, nanoTicker);
         });

@@ -32,7 +32,7 @@ final class Handshakes {
     static SslHandler handler(TlsProvider tls, Duration longest) {
         SslHandler handler = new SslHandler(tls.newEngine());
         handler.setHandshakeTimeoutMillis(longest.toMillis());
-        var unused = handler.handshakeFuture().addListener(handshake -> {
+        var _ = handler.handshakeFuture().addListener(handshake -> {
             if (!handshake.isSuccess()) {
                 tls.handshakeFailed(handshake.cause());
             }

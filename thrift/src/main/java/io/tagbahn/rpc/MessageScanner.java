@@ -36,6 +36,9 @@ public final class MessageScanner {
 
     private static final int INCOMPLETE = -1;
 
+    /** The memory of a decoded entry, struct or container, apart from its text. */
+    private static final long OBJECT_BYTES = 150;
+
     private final boolean compact;
     private final MessageLimits limits;
 
@@ -61,6 +64,9 @@ public final class MessageScanner {
 
     private int number;
 
+    /** The structs and containers of the message so far. */
+    private int objects;
+
     public MessageScanner(boolean compact, MessageLimits limits) {
         this.compact = compact;
         this.limits = limits;
@@ -77,6 +83,7 @@ public final class MessageScanner {
         depth = 0;
         entriesLeft = limits.containerEntriesMax();
         scanned = 0;
+        objects = 0;
         skip = 0;
         pendingType = TType.STOP;
     }
@@ -110,6 +117,11 @@ public final class MessageScanner {
         } catch (TProtocolException e) {
             throw new BrokenStream(CloseReason.PROTOCOL_ERROR, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Estimates the memory that the scanned message takes once it is decoded. */
+    long decodedBytes() {
+        return scanned + OBJECT_BYTES * ((long) objects + limits.containerEntriesMax() - entriesLeft);
     }
 
     /** Returns whether the message header, with name and sequence id, has been scanned. */
@@ -193,6 +205,7 @@ public final class MessageScanner {
         keyTypes[depth] = keyType;
         valueTypes[depth] = valueType;
         depth++;
+        objects++;
     }
 
     private void leave() {

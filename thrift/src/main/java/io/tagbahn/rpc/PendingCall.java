@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingCall<R extends TBase<?, ?>> extends CompletableFuture<R> {
 
-    static final long ANY_CONNECTION = -1;
-
     /** How the limit on calls in flight affects a call. */
     enum Turn {
         IN_ORDER,
@@ -29,9 +27,6 @@ final class PendingCall<R extends TBase<?, ?>> extends CompletableFuture<R> {
     final long deadlineNanos;
     private final Consumer<PendingCall<?>> expiry;
     private final Runnable ended;
-
-    /** The only connection that the call may be written to. Set before the call is submitted. */
-    long connectionId = ANY_CONNECTION;
 
     /** Set before the call is submitted. */
     Turn turn = Turn.IN_ORDER;

@@ -3,8 +3,11 @@ package io.tagbahn.rpc;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.tagbahn.net.UnsentResponses;
 import io.tagbahn.rpc.codec.BufferProtocol;
 import io.tagbahn.rpc.codec.MessageTooLong;
+import java.util.Optional;
 import org.apache.thrift.TApplicationException;
 import org.apache.thrift.TException;
 import org.apache.thrift.TSerializable;
@@ -23,14 +26,16 @@ final class ResponseBatch {
 
     private final ServerShared shared;
     private final Channel channel;
+    private final UnsentResponses.Reader reader;
     private @Nullable ByteBuf batch;
     private boolean unflushed;
     private int flushedEarly;
     /** Initial size of the next buffer, based on the last one, because growing a buffer copies it. */
     private int likelyBytes = BATCH_BYTES_FIRST;
 
-    ResponseBatch(ServerShared shared, Channel channel) {
+    ResponseBatch(ServerShared shared, Channel channel, UnsentResponses.Reader reader) {
         this.shared = shared;
+        this.reader = reader;
         this.channel = channel;
     }
 
@@ -42,8 +47,12 @@ final class ResponseBatch {
         return batch == null && !unflushed;
     }
 
-    /** Adds a response. One that is too long or cannot be encoded is replaced by an error. */
-    void add(CallInFlight call, TSerializable reply, WireForm form) {
+    /**
+     * Adds a response. One that is too long or cannot be encoded is replaced by an error, as is that of a read without room.
+     *
+     * @return false, without adding it, if it is the result of a watch that must wait for room
+     */
+    boolean add(CallInFlight call, TSerializable reply, WireForm form) {
         ByteBuf out = batch;
         if (out == null) {
             out = channel.alloc().directBuffer(likelyBytes);
@@ -62,9 +71,29 @@ final class ResponseBatch {
             shared.logFailure(call.method, e);
             appendError(out, call, call.method + " failed", form);
         }
+        if (out.writerIndex() - start > UnsentResponses.SMALL_BYTES_MAX) {
+            int size = out.capacity();
+            if (shared.hook.isWatch(call.method) && !reader.admitsWatch(size)) {
+                call.responseBytes = size;
+                discard(out, start);
+                return false;
+            }
+            Optional<? extends TSerializable> refusal = shared.hook.noRoomResponse(call.method);
+            if (refusal.isPresent() && !reader.admitsRead(size)) {
+                discard(out, start);
+                return add(call, refusal.get(), form);
+            }
+        }
         if (out.readableBytes() >= BATCH_BYTES) {
             write();
         }
+        return true;
+    }
+
+    /** Removes the last response, and frees its memory. */
+    private void discard(ByteBuf out, int start) {
+        batch = start == 0 ? null : channel.alloc().directBuffer(start).writeBytes(out, 0, start);
+        out.release();
     }
 
     private void append(ByteBuf out, CallInFlight call, TSerializable reply, WireForm form) throws TException {
@@ -104,7 +133,7 @@ final class ResponseBatch {
             unflushed = true;
             likelyBytes = Math.max(BATCH_BYTES_FIRST, Math.min(2 * BATCH_BYTES, out.readableBytes() / 8 * 9));
             shared.counters.bytesOut.add(out.readableBytes());
-            channel.write(out, channel.voidPromise());
+            reader.write(out, out).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
         }
     }
 

@@ -54,6 +54,8 @@ public final class RpcClient implements AutoCloseable {
     volatile Duration handshakeWait;
     volatile int addressesSkipped;
     volatile Runnable lossListener = () -> {};
+    volatile Supplier<Optional<RegistryException>> plaintextRefusal = Optional::empty;
+    volatile Optional<ResponseGuard> responseGuard = Optional.empty();
     private volatile Supplier<Duration> toleratedSilence = () -> Duration.ZERO;
 
     private final InetSocketAddress address;
@@ -116,6 +118,19 @@ public final class RpcClient implements AutoCloseable {
         lossListener = listener;
     }
 
+    /**
+     * Sets a check that runs on the event loop before calls are written to an unencrypted connection whose peer is not a loopback
+     * address. If it returns an error, the calls fail with it and are not sent.
+     */
+    public void guardPlaintext(Supplier<Optional<RegistryException>> refusal) {
+        plaintextRefusal = refusal;
+    }
+
+    /** Sets a check of each large response. A refusal leaves the connection open. */
+    public void guardResponses(ResponseGuard guard) {
+        responseGuard = Optional.of(guard);
+    }
+
     /** Lets a connection on which calls time out stay silent for longer than the connect timeout, as for a busy server. */
     public void tolerateSilence(Supplier<Duration> silence) {
         toleratedSilence = silence;
@@ -173,32 +188,6 @@ public final class RpcClient implements AutoCloseable {
      */
     public <A extends TBase<?, ?>, R extends TBase<?, ?>> CompletionStage<R> call(
             String method, A arguments, Supplier<R> newResult, Duration deadline) {
-        return submit(method, arguments, newResult, deadline, PendingCall.ANY_CONNECTION);
-    }
-
-    /**
-     * Identifies the open connection, or the next one if none is open.
-     *
-     * @throws IllegalStateException if the client has several connections
-     */
-    public long connectionId() {
-        if (connections.length != 1) {
-            throw new IllegalStateException("the client has " + connections.length + " connections");
-        }
-        return connectionsLost.get();
-    }
-
-    /**
-     * Like {@link #call}, but fails with {@link Unreachable} instead of using a later connection, which may lead to
-     * another server.
-     */
-    public <A extends TBase<?, ?>, R extends TBase<?, ?>> CompletionStage<R> callOn(
-            long connectionId, String method, A arguments, Supplier<R> newResult, Duration deadline) {
-        return submit(method, arguments, newResult, deadline, connectionId);
-    }
-
-    private <A extends TBase<?, ?>, R extends TBase<?, ?>> CompletionStage<R> submit(
-            String method, A arguments, Supplier<R> newResult, Duration deadline, long connectionId) {
         if (closed) {
             return CompletableFuture.failedFuture(new Unreachable("client of " + address + " is closed"));
         }
@@ -220,10 +209,21 @@ public final class RpcClient implements AutoCloseable {
         long nowNanos = nanoTicker.getAsLong();
         PendingCall<R> call = new PendingCall<>(
                 method, arguments, newResult, nowNanos + deadline.toNanos(), connection.expiry, ended);
-        call.connectionId = connectionId;
         call.turn = urgent ? Turn.FIRST : crowded ? Turn.DELAYED : Turn.IN_ORDER;
         connection.submit(call);
         return call;
+    }
+
+    /**
+     * Identifies the open connection, or the next one if none is open.
+     *
+     * @throws IllegalStateException if the client has several connections
+     */
+    public long connectionId() {
+        if (connections.length != 1) {
+            throw new IllegalStateException("the client has " + connections.length + " connections");
+        }
+        return connectionsLost.get();
     }
 
     Overloaded tooManyCalls(int limit) {

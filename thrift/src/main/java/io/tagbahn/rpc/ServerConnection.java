@@ -12,6 +12,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.tagbahn.net.Addresses;
 import io.tagbahn.net.Backlog;
 import io.tagbahn.net.TlsProvider;
+import io.tagbahn.net.UnsentResponses;
 import io.tagbahn.rpc.codec.BufferProtocol;
 import java.util.Optional;
 import java.util.Queue;
@@ -90,8 +91,11 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         this.backlog = backlog;
         this.channel = channel;
         framer = new MessageFramer(channel.alloc(), shared.messageLimits);
-        batch = new ResponseBatch(shared, channel);
-        responses = new ResponseQueue(channel, batch, this::form);
+        UnsentResponses.Reader reader = shared.unsent.add(
+                channel,
+                () -> close(CloseReason.STALLED_READER, "it was the most delayed reader at http.outbound-bytes"));
+        batch = new ResponseBatch(shared, channel, reader);
+        responses = new ResponseQueue(channel, batch, this::form, reader, this::afterResponses);
         timeouts = new ConnectionTimeouts(shared.limits, shared.nanoTicker.getAsLong());
         admitted = shared.tls.isEmpty();
     }
@@ -184,7 +188,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                 && closeReason == null
                 && !draining
                 && !awaitingPermit
-                && callsInFlight < shared.limits.callsInFlightPerConnectionMax()
+                && callsInFlight + responses.parked() < shared.limits.callsInFlightPerConnectionMax()
                 && responses.deferred() == 0
                 && channel.isWritable();
     }
@@ -544,12 +548,13 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             }
             return;
         }
+        long backlogBytes = channel.isWritable() ? 0 : UnsentResponses.backlogBytes(channel);
         CloseReason due = timeouts.due(
                 nowNanos,
-                callsInFlight + responses.deferred(),
+                callsInFlight + responses.deferred() + responses.parked(),
                 framer.partialBytes(),
                 channel.isWritable(),
-                channel.bytesBeforeWritable());
+                backlogBytes);
         if (due != null) {
             close(due, "timed out");
         }

@@ -6,6 +6,7 @@ import io.netty.util.concurrent.FastThreadLocal;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.RateLimitedLog;
 import io.tagbahn.net.TlsProvider;
+import io.tagbahn.net.UnsentResponses;
 import io.tagbahn.rpc.codec.BufferProtocol;
 import io.tagbahn.rpc.codec.MessageLimits;
 import java.time.Duration;
@@ -35,6 +36,7 @@ final class ServerShared {
 
     final CallPermits permits;
     final RequestMemory requestMemory;
+    final UnsentResponses unsent;
     final ServerCounters counters = new ServerCounters();
 
     /** Protocols keep no state between messages, so the connections of a loop share them. */
@@ -69,6 +71,7 @@ final class ServerShared {
         messageLimits = limits.message();
         permits = new CallPermits(limits.callsInFlightMax());
         this.requestMemory = new RequestMemory(limits);
+        this.unsent = hook.unsentResponses();
         for (CloseReason reason : CloseReason.values()) {
             closeLogs.put(reason, new RateLimitedLog(log, LOG_INTERVAL, nanoTicker));
         }

@@ -10,8 +10,8 @@ import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.SelectionReport;
-import io.tagbahn.semantics.description.JudgedDescriptions;
+import io.tagbahn.semantics.internal.SelectionReport;
+import io.tagbahn.semantics.internal.description.JudgedDescriptions;
 import io.tagbahn.thrift.CallerInfo;
 import io.tagbahn.thrift.CallersResult;
 import io.tagbahn.thrift.ReportSelectionQuery;
@@ -99,7 +99,8 @@ public final class WireCallers {
                 wire.isUnmet(),
                 wire.isInteractive(),
                 wire.isMonitor(),
-                wire.isInfers());
+                wire.isInfers(),
+                List.of());
     }
 
     public static ReportedSelection toWire(SelectionReport report) {
@@ -115,6 +116,7 @@ public final class WireCallers {
                 .setSemantic(question.concept().map(WireSemantics::toWire).orElse(null));
     }
 
+    /** Reads a report from a client, a peer or the disk, and drops the values that a node must not keep. */
     public static SelectionReport fromWire(ReportedSelection wire) {
         Optional<MatchQuery> concept = Optional.ofNullable(wire.getSemantic()).map(WireSemantics::fromWire);
         var question = new SelectionReport.Question(
@@ -126,7 +128,7 @@ public final class WireCallers {
         } catch (InvalidArgument | InvalidServiceName e) {
             throw new InvalidArgument("tags", "has an invalid tag: " + e.getMessage());
         }
-        return report;
+        return report.withNamesOnly();
     }
 
     public static ReportSelectionQuery toWire(SelectionReport.Delivery delivery) {

@@ -50,13 +50,20 @@ public final class WireLease {
     }
 
     public static Registrant registrant(RegisterQuery wire) {
+        if (wire.isRestored()) {
+            return Registrant.RESTORE;
+        }
         return !wire.isSetNewProcess()
                 ? Registrant.UNKNOWN
                 : wire.isNewProcess() ? Registrant.NEW_PROCESS : Registrant.SAME_PROCESS;
     }
 
     public static RegisterQuery withRegistrant(RegisterQuery wire, Registrant registrant) {
-        return registrant == Registrant.UNKNOWN ? wire : wire.setNewProcess(registrant == Registrant.NEW_PROCESS);
+        return switch (registrant) {
+            case UNKNOWN -> wire;
+            case NEW_PROCESS, SAME_PROCESS -> wire.setNewProcess(registrant == Registrant.NEW_PROCESS);
+            case RESTORE -> wire.setRestored(true);
+        };
     }
 
     static RegisterQuery toWire(RegisterRequest request) {

@@ -22,15 +22,15 @@ public final class WireLookup {
     }
 
     private static ExplainTarget toWire(Lookup lookup) {
-        if (lookup instanceof Lookup.ByName byName) {
-            return ExplainTarget.serviceName(byName.service().value());
-        } else if (lookup instanceof Lookup.ByTags byTags) {
-            return ExplainTarget.serviceTags(
-                    byTags.tags().stream().map(Tag::spelling).toList());
-        } else if (lookup instanceof Lookup.ByPattern byPattern) {
-            return ExplainTarget.semantic(WireSemantics.toWire(byPattern.query()));
-        }
-        return ExplainTarget.query(WireQuery.toWire(((Lookup.ByQuery) lookup).query()));
+        return switch (lookup) {
+            case Lookup.ByName byName ->
+                ExplainTarget.serviceName(byName.service().value());
+            case Lookup.ByTags byTags ->
+                ExplainTarget.serviceTags(
+                        byTags.tags().stream().map(Tag::spelling).toList());
+            case Lookup.ByPattern byPattern -> ExplainTarget.semantic(WireSemantics.toWire(byPattern.query()));
+            default -> ExplainTarget.query(WireQuery.toWire(((Lookup.ByQuery) lookup).query()));
+        };
     }
 
     /** @throws InvalidArgument if the target is missing or invalid */

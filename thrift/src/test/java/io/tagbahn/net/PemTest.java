@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reads the files that OpenSSL writes. */
 @Tag("extended") // needs OpenSSL
-@Tag("new-jdk")
 final class PemTest {
 
     private static final String FILES = """

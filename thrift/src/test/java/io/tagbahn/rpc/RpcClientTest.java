@@ -31,12 +31,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(NoLeaks.class)
-@Tag("new-jdk")
 class RpcClientTest {
 
     private static final Duration LONG = Duration.ofSeconds(20);
@@ -105,7 +103,7 @@ class RpcClientTest {
             CompletableFuture<String> call = CompletableFuture.completedFuture(loop)
                     .thenComposeAsync(
                             stopping -> {
-                                var unused = stopping.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+                                var _ = stopping.shutdownGracefully(0, 1, TimeUnit.SECONDS);
                                 return owners(client, "x", LONG);
                             },
                             loop);

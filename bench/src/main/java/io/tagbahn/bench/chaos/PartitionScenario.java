@@ -20,6 +20,7 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Tag;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -91,7 +92,7 @@ final class PartitionScenario implements Scenario {
                 }
             }
         }
-        return findings;
+        return Collections.unmodifiableList(findings);
     }
 
     private Finding measure(

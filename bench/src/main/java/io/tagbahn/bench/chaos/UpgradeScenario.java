@@ -13,6 +13,7 @@ import io.tagbahn.bench.process.Waiting;
 import io.tagbahn.client.RegistryClient;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -77,7 +78,7 @@ final class UpgradeScenario implements Scenario {
             mixed.reasons().forEach(run::report);
             findings.add(mixed.finding(name()));
             findings.add(checked.finding(name()));
-            return findings;
+            return Collections.unmodifiableList(findings);
         }
     }
 

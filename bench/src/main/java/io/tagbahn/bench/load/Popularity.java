@@ -4,6 +4,7 @@ package io.tagbahn.bench.load;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -58,7 +59,7 @@ final class Popularity {
             taken.set(free);
             drawn.add(free);
         }
-        return drawn;
+        return Collections.unmodifiableList(drawn);
     }
 
     int next(RandomGenerator random) {

@@ -23,15 +23,6 @@ final class ConsulApi implements RegistryApi {
             + "is acknowledged after a majority has fsynced it. HTTP and DNS lookups allow stale results, so "
             + "every server answers from its own memory. Watches go to the leader, which learns of a change first.";
 
-    private static final String CONFIG = """
-            {"server": true, "bootstrap_expect": %d, "node_name": "%s", "retry_join": [%s], "retry_interval": "200ms",
-             "bind_addr": "127.0.0.1", "client_addr": "127.0.0.1", "advertise_addr": "127.0.0.1",
-             "ports": {"server": %d, "serf_lan": %d, "http": %d, "dns": %d, "serf_wan": -1, "grpc": -1},
-             "disable_update_check": true, "disable_host_node_id": true, "log_level": "err",
-             "performance": {"raft_multiplier": 1}, "dns_config": {"allow_stale": true},
-             "limits": {"http_max_conns_per_client": 10000}}
-            """;
-
     static Registry start(ChildProcesses children, int nodes) throws IOException, InterruptedException {
         List<Integer> ports = Ports.free(2 * nodes);
         List<Integer> httpPorts = ports.subList(nodes, 2 * nodes);
@@ -41,8 +32,14 @@ final class ConsulApi implements RegistryApi {
             String join = i == 0 ? "" : "\"127.0.0.1:" + (ports.get(0) + 1) + "\"";
             int raft = ports.get(i);
             int http = httpPorts.get(i);
-            Path config =
-                    children.write(id + ".json", CONFIG.formatted(nodes, id, join, raft, raft + 1, http, http + 1));
+            Path config = children.write(id + ".json", """
+            {"server": true, "bootstrap_expect": %d, "node_name": "%s", "retry_join": [%s], "retry_interval": "200ms",
+             "bind_addr": "127.0.0.1", "client_addr": "127.0.0.1", "advertise_addr": "127.0.0.1",
+             "ports": {"server": %d, "serf_lan": %d, "http": %d, "dns": %d, "serf_wan": -1, "grpc": -1},
+             "disable_update_check": true, "disable_host_node_id": true, "log_level": "err",
+             "performance": {"raft_multiplier": 1}, "dns_config": {"allow_stale": true},
+             "limits": {"http_max_conns_per_client": 10000}}
+            """.formatted(nodes, id, join, raft, raft + 1, http, http + 1));
             processes.add(children.start(
                     id,
                     List.of(

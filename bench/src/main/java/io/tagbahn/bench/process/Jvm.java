@@ -51,15 +51,11 @@ public final class Jvm {
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-PrintWarnings",
                 "-XX:ThreadPriorityPolicy=1",
-                "-XX:CompilerThreadPriority=0"));
+                "-XX:CompilerThreadPriority=0",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow"));
         if (Files.isDirectory(Path.of("/sys/kernel/mm/transparent_hugepage"))) {
             arguments.add("-XX:+UseTransparentHugePages");
-        }
-        if (Runtime.version().feature() < 20) {
-            arguments.add("-XX:-G1UsePreventiveGC");
-        }
-        if (Runtime.version().feature() >= 24) {
-            arguments.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         }
         return List.copyOf(arguments);
     }

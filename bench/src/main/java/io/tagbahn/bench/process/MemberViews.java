@@ -50,7 +50,7 @@ public final class MemberViews implements AutoCloseable {
         for (Watchable node : nodes) {
             Watched each = new Watched(node, node.client());
             watched.add(each);
-            var unused = poller.scheduleAtFixedRate(
+            var _ = poller.scheduleAtFixedRate(
                     each::poll, pollMillis * watched.size() / (nodes.size() + 1), pollMillis, TimeUnit.MILLISECONDS);
         }
     }
@@ -162,6 +162,7 @@ public final class MemberViews implements AutoCloseable {
         return viewOf(observer).view.size();
     }
 
+    @SuppressWarnings("ReferenceEquality") // compares identities
     private Watched viewOf(Watchable node) {
         return watched.stream()
                 .filter(each -> each.node == node)

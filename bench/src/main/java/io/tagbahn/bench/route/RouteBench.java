@@ -19,7 +19,11 @@ import io.tagbahn.bench.process.Ports;
 import io.tagbahn.bench.process.ProcessUsage;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.semantics.Description;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,17 +36,10 @@ public final class RouteBench {
     private static final String DIRECT = "direct";
     private static final String BODY = "{\"order\":1042,\"status\":\"shipped\",\"items\":[\"book\",\"lamp\"]}";
     private static final HttpConnection.Request REQUEST = HttpConnection.Request.get("/orders/1042");
+    private static final HttpConnection.Request FIRST_VALUES = HttpConnection.Request.get("/quote?region=r0&amount=1");
+    private static final int SUPPLIERS = 100;
+    private static final int REGIONS = 4;
     private static final String STREAM_HEAP = "-Xmx128m";
-
-    private static final String TRAEFIK_ROUTES = """
-            http:
-              routers:
-                backend: {rule: "PathPrefix(`/`)", service: backend}
-              services:
-                backend:
-                  loadBalancer:
-                    servers: [{url: "http://127.0.0.1:%d"}]
-            """;
 
     private final RoutePlan plan;
     private final ChildProcesses children;
@@ -61,7 +58,7 @@ public final class RouteBench {
     public static ComparisonReport run(
             RoutePlan plan, ClusterStarter clusters, ChildProcesses children, Progress progress)
             throws IOException, InterruptedException {
-        if (plan.rows().contains(RouteRow.REQUESTS) || plan.rows().contains(RouteRow.SELECTION)) {
+        if (plan.rows().stream().anyMatch(row -> row != RouteRow.STREAM)) {
             for (Program needed : List.of(Program.WRK, Program.HAPROXY)) {
                 if (!needed.isInstalled()) {
                     throw new IOException(needed.missing() + ", or select --row " + RouteRow.STREAM);
@@ -81,6 +78,10 @@ public final class RouteBench {
             if (plan.rows().contains(RouteRow.SELECTION)) {
                 progress.at(0.45, "routing by a selection");
                 bench.selection();
+            }
+            if (plan.rows().contains(RouteRow.VALUES)) {
+                progress.at(0.6, "routing by the values of each request");
+                bench.values();
             }
             if (plan.rows().contains(RouteRow.STREAM)) {
                 progress.at(0.8, "streaming");
@@ -149,10 +150,57 @@ public final class RouteBench {
                 plan.rounds().run(contenders)));
     }
 
+    /** All providers share one backend, so that the routes differ only in how they choose. */
+    private void values() throws IOException, InterruptedException {
+        Haproxy backend = Haproxy.constant(children, "suppliers", BODY);
+        for (int i = 0; i < SUPPLIERS; i++) {
+            String description = "PREFIX : <urn:trip:> :s%d a :supplier ; :region :r%d ; :fee %d.5 ; :amountMax %d ."
+                    .formatted(i, i % REGIONS, i, 1_000 * (i + 1));
+            registry.register(
+                    Instance.of(new ServiceName("supplier-" + i), HostPort.parse("127.0.0.1:" + backend.port())),
+                    Description.read("supplier.ttl", description.getBytes(StandardCharsets.UTF_8))
+                            .tags());
+        }
+        children.write("best.rq", """
+                PREFIX : <urn:trip:>
+                SELECT ?provider ?fee {
+                  ?provider a :supplier ; :region ?region ; :fee ?fee ; :amountMax ?max FILTER (?amount <= ?max)
+                } ORDER BY ?fee LIMIT 1
+                """);
+        String byValues = "{sparql: best.rq, from-request: {region: ':', amount: number}}, rows: header";
+        List<Contender> contenders = List.of(
+                routing("by-name", "{service: supplier-0}", FIRST_VALUES, requestsWith("n % 8 * 10000")),
+                routing("repeated-values", byValues, FIRST_VALUES, requestsWith("n % 8 * 10000")),
+                routing(
+                        "new-values",
+                        byValues,
+                        FIRST_VALUES,
+                        requestsWith("n % 90000 .. '.' .. prefix:gsub('-', '') .. n")));
+        comparisons.add(new Comparison(
+                RouteRow.VALUES.toString(),
+                1,
+                Comparison.Unit.PER_SECOND,
+                plan.rounds().run(contenders)));
+        notes.add(
+                "values: a query chooses among %d providers by a region in a pattern and an amount in a filter, and the response has the row."
+                        .formatted(SUPPLIERS));
+    }
+
+    /** @param amount a Lua expression */
+    private static String requestsWith(String amount) {
+        return "local function next_request(n) return wrk.format('GET', '/quote?region=r' .. n % " + REGIONS
+                + " .. '&amount=' .. " + amount + ") end\n";
+    }
+
     private Contender routing(String name, String target) throws IOException, InterruptedException {
+        return routing(name, target, REQUEST, Wrk.cycle(List.of(REQUEST)));
+    }
+
+    private Contender routing(String name, String target, HttpConnection.Request first, String requests)
+            throws IOException, InterruptedException {
         Path routes = children.write(name + ".yaml", "routes: [{to: " + target + "}]");
         RouterProcess router = routers.start(name, List.of("--routes=" + routes));
-        return contender(name, Contender.Role.BUILD, router.process(), router.port());
+        return contender(name, Contender.Role.BUILD, router.process(), router.port(), first, requests);
     }
 
     private Contender traefik(int backendPort) throws IOException, InterruptedException {
@@ -167,17 +215,37 @@ public final class RouteBench {
                         "--entrypoints.web.address=127.0.0.1:" + port,
                         "--serverstransport.maxidleconnsperhost=" + Math.max(200, plan.connections()),
                         "--providers.file.filename="
-                                + children.write("traefik-routes.yaml", TRAEFIK_ROUTES.formatted(backendPort))));
+                                + children.write("traefik-routes.yaml", """
+            http:
+              routers:
+                backend: {rule: "PathPrefix(`/`)", service: backend}
+              services:
+                backend:
+                  loadBalancer:
+                    servers: [{url: "http://127.0.0.1:%d"}]
+            """.formatted(backendPort))));
         return contender("traefik", Contender.Role.PEER, process, port);
     }
 
     private Contender contender(String name, Contender.Role role, ChildProcess process, int port)
             throws IOException, InterruptedException {
+        return contender(name, role, process, port, REQUEST, Wrk.cycle(List.of(REQUEST)));
+    }
+
+    /** @param requests see {@link Wrk} */
+    private Contender contender(
+            String name,
+            Contender.Role role,
+            ChildProcess process,
+            int port,
+            HttpConnection.Request first,
+            String requests)
+            throws IOException, InterruptedException {
         children.await(
                 name + " to reach the backend",
                 List.of(process),
-                () -> HttpConnection.call(port, REQUEST).isOk(List.of(BODY)));
-        Wrk load = new Wrk(children, List.of(port), plan.connections(), Wrk.cycle(List.of(REQUEST)), List.of(BODY));
+                () -> HttpConnection.call(port, first).isOk(List.of(BODY)));
+        Wrk load = new Wrk(children, List.of(port), plan.connections(), requests, List.of(BODY));
         return new Contender(name, role, List.of(process.pid()), load);
     }
 

@@ -10,7 +10,9 @@ public enum RouteRow {
     /** A large upload and a large download through a router with a small heap. */
     STREAM,
     /** Small requests per second on a route with a SPARQL query, and on one with a concept. */
-    SELECTION;
+    SELECTION,
+    /** Small requests per second that bring the values of a SPARQL query, and on a route by name. */
+    VALUES;
 
     /** The name used in reports and on the command line. */
     @Override

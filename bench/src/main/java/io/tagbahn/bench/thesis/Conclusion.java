@@ -5,6 +5,7 @@ import io.tagbahn.bench.plot.Figure;
 import io.tagbahn.bench.thesis.ThesisPlan.Setup;
 import io.tagbahn.text.Plural;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -59,7 +60,7 @@ final class Conclusion {
         }
         best.ifPresent(times -> lines.add("  Best case (warm, all tags in one call):   " + times.evidence()));
         lines.addAll(basis(rows));
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 
     /** Says how many runs the ratios rest on, and whether load shedding is part of them. */

@@ -133,11 +133,11 @@ public final class RegisterBench {
                 .mapToLong(request -> WireCall.bytes(WireCall.register(request).arguments()))
                 .sum();
         long retriesBefore = client.counters().retries();
-        long startNanos = client.ticker().getAsLong();
+        long startNanos = client.engine().nanos().getAsLong();
         send(requests.subList(0, 1), this::register); // an instance must exist before tags are added to it
         send(requests.subList(1, requests.size()), this::register);
         Sample sample = new Sample(
-                client.ticker().getAsLong() - startNanos,
+                client.engine().nanos().getAsLong() - startNanos,
                 requests.size(),
                 bytes,
                 client.counters().retries() - retriesBefore);
@@ -159,7 +159,7 @@ public final class RegisterBench {
             List<Tag> tags = List.copyOf(names.subList(from, Math.min(from + size, names.size())));
             requests.add(request(instance, tags, from == 0 ? RegisterMode.REPLACE : RegisterMode.ADD));
         }
-        return requests;
+        return Collections.unmodifiableList(requests);
     }
 
     /**

@@ -22,7 +22,7 @@ final class CallReportsTest {
     }
 
     private static CallCounters counters() {
-        return new CallCounters(100, 84, 0, 16, 0, 0, 0, 0, 0, 0, 0, 120, 20, 0, 0, 0, List.of(0L, 0L, 0L, 120L));
+        return new CallCounters(100, 84, 0, 16, 0, 0, 0, 0, 0, 0, 0, 120, 20, 0, 0, 0, List.of(0L, 0L, 0L, 120L), 0);
     }
 
     private static void isWhole(Report report, int rows) {

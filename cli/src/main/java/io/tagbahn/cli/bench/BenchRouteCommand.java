@@ -46,7 +46,7 @@ final class BenchRouteCommand implements Callable<Integer> {
             names = "--row",
             paramLabel = "ROW",
             split = ",",
-            description = "Measure these rows (comma-separated): requests, stream, selection. Default: all.")
+            description = "Measure these rows (comma-separated): requests, stream, selection, values. Default: all.")
     private List<String> rows = List.of();
 
     @Option(

@@ -5,10 +5,10 @@ import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.HelpGroup;
 import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.cli.console.UsageError;
-import io.tagbahn.client.ClientVariables;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.TlsConfig;
 import io.tagbahn.client.TokenSource;
+import io.tagbahn.client.internal.config.ClientVariables;
 import io.tagbahn.server.access.TokenText;
 import io.tagbahn.text.Line;
 import java.nio.file.Path;
@@ -46,8 +46,12 @@ public final class AccessOptions {
             description = "Read the token from this file. Default: TAGBAHN_TOKEN_FILE.")
     private @Nullable Path tokenFile;
 
-    @Option(names = "--tls", description = "Use TLS and trust the public CAs. Default: on if TAGBAHN_TLS is 'true'.")
-    private boolean tls;
+    @Option(
+            names = "--tls",
+            description =
+                    "Use TLS and trust the public CAs. With --tls=false, send a token unencrypted even beyond loopback. "
+                            + "Default: TAGBAHN_TLS.")
+    private @Nullable Boolean tls;
 
     @Option(
             names = "--tls-ca",
@@ -65,7 +69,7 @@ public final class AccessOptions {
     private @Nullable Path key;
 
     boolean isGiven() {
-        return tls || Stream.of(token, tokenFile, authorities, certificate, key).anyMatch(Objects::nonNull);
+        return Stream.of(tls, token, tokenFile, authorities, certificate, key).anyMatch(Objects::nonNull);
     }
 
     /** Applies these options and their environment variables to a client configuration. */
@@ -76,12 +80,15 @@ public final class AccessOptions {
             applied = applied.withToken(source.get());
         }
         Optional<TlsConfig> encrypted = tls(environment);
-        return encrypted.isPresent()
-                ? applied.withTls(encrypted.get())
-                        .withConnection(applied.connection()
-                                .withConnectTimeout(TLS_CONNECT_TIMEOUT)
-                                .withHandshakeTimeout(handshakeTimeout(applied)))
-                : applied;
+        if (encrypted.isEmpty()) {
+            boolean isOff = Boolean.FALSE.equals(tls)
+                    || ClientVariables.of(environment::variable).isTlsOff();
+            return isOff ? applied.withTls(false) : applied;
+        }
+        return applied.withTls(encrypted.get())
+                .withConnection(applied.connection()
+                        .withConnectTimeout(TLS_CONNECT_TIMEOUT)
+                        .withHandshakeTimeout(handshakeTimeout(applied)));
     }
 
     /** A handshake needs the node's attention, so it may take as long as a read. */
@@ -120,7 +127,7 @@ public final class AccessOptions {
             throw new UsageError("--tls-cert and --tls-key must be given together");
         }
         ClientVariables variables = ClientVariables.of(environment::variable);
-        if (!tls && authorities == null && certificate == null) {
+        if (!Boolean.TRUE.equals(tls) && authorities == null && certificate == null) {
             return variables.tls();
         }
         return Optional.of(new TlsConfig(

@@ -3,6 +3,7 @@ package io.tagbahn.cli.command;
 
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegistryException;
@@ -38,11 +39,18 @@ public final class AccessWait {
         return !printed.isEmpty();
     }
 
-    /** Asks the registry. Returns false if it is down, refuses the token, or still lacks all the missing namespaces. */
+    /**
+     * Asks the registry. Returns false if it is down, refuses the token, or still lacks all the missing namespaces.
+     *
+     * @throws RegistryException if the token may not be sent, because waiting cannot change that
+     */
     public boolean isOver() {
         try {
             client.members();
         } catch (RegistryException e) {
+            if (e.isDueTo(ErrorCause.UNENCRYPTED_TOKEN)) {
+                throw e;
+            }
             if (RegistryWait.isDown(e) || (e instanceof Unauthorized denial && awaitsToken(denial))) {
                 return false;
             }

@@ -17,7 +17,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Reasoning;
-import io.tagbahn.semantics.description.Facts;
+import io.tagbahn.semantics.internal.description.Facts;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.node.config.ClusterSettings;

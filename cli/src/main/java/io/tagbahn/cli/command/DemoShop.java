@@ -101,7 +101,7 @@ final class DemoShop implements AutoCloseable {
                     "the client did not read the tags within " + Durations.format(SELECTION_MAX), Optional.empty());
         }
         callers.add(Caller.of(copy, FAST));
-        return SemanticReport.of(copy.discover(FAST.explained()), FAST);
+        return SemanticReport.of(copy.discover(FAST.explained()));
     }
 
     /** Lets the checkout and the storefront watch what they depend on, so that the registry lists them as callers. */

@@ -14,7 +14,7 @@ import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.ListedInstance;
-import io.tagbahn.semantics.description.DescriptionText;
+import io.tagbahn.semantics.internal.description.DescriptionText;
 import io.tagbahn.text.Durations;
 import java.time.Duration;
 import java.time.Instant;

@@ -453,10 +453,8 @@ public final class DiscoverCommand implements Callable<Integer> {
 
     private static DiscoveryReport ordered(DiscoveryReport found, RegistryClient client, Optional<Locality> here) {
         List<Found> matches = found.matches().stream()
-                .map(each -> new Found(
-                        each.match(),
-                        here.map(place -> client.near(place).order(each.instances()))
-                                .orElseGet(() -> byId(each.instances()))))
+                .map(each -> each.with(here.map(place -> client.near(place).order(each.instances()))
+                        .orElseGet(() -> byId(each.instances()))))
                 .toList();
         return new DiscoveryReport(matches, found.degradedReason(), found.diagnostics());
     }

@@ -7,17 +7,22 @@ import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.Output;
 import io.tagbahn.cli.console.Table;
 import io.tagbahn.cli.terms.TermExpander;
+import io.tagbahn.client.ProviderRow;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Degree;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Literal;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.semantics.Reasons;
-import io.tagbahn.semantics.description.DescriptionText;
+import io.tagbahn.model.Term;
+import io.tagbahn.semantics.internal.Reasons;
+import io.tagbahn.semantics.internal.description.DescriptionText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The result of a discovery, as text or JSON.
@@ -27,6 +32,10 @@ import java.util.Set;
 record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<String> diagnostics)
         implements LookupReport {
 
+    /** The literals that Turtle writes without quotes. */
+    private static final Pattern BARE =
+            Pattern.compile("\"[\\w.+-]+\"\\^\\^<http://www.w3.org/2001/XMLSchema#(?:integer|decimal|double|boolean)>");
+
     static final DiscoveryReport NOTHING = new DiscoveryReport(List.of(), DegradedReason.NONE, List.of());
 
     DiscoveryReport {
@@ -34,16 +43,24 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
         diagnostics = List.copyOf(diagnostics);
     }
 
-    /** A matching tag, the reason for the match, and the instances that advertise it. */
-    record Found(Match match, List<Instance> instances) {
+    /** A matching tag, the reason for the match, the instances that advertise it, and a selector's row. */
+    record Found(Match match, List<Instance> instances, ProviderRow row) {
 
         Found {
             instances = List.copyOf(instances);
         }
 
+        Found with(List<Instance> others) {
+            return new Found(match, others, row);
+        }
+
         /** An exact match of a name or tag. */
         static Found exactly(String tag, List<Instance> instances) {
-            return new Found(new Match(tag, Degree.EXACT, 0, List.of()), instances);
+            return exactly(tag, instances, ProviderRow.NONE);
+        }
+
+        static Found exactly(String tag, List<Instance> instances, ProviderRow row) {
+            return new Found(new Match(tag, Degree.EXACT, 0, List.of()), instances, row);
         }
     }
 
@@ -82,7 +99,7 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
                     || each.instances().isEmpty()) {
                 shown.add(each);
             } else if (!fresh.isEmpty()) {
-                shown.add(new Found(each.match(), fresh));
+                shown.add(each.with(fresh));
             }
         }
         return shown;
@@ -110,6 +127,11 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
             if (!each.match().derivedSteps().isEmpty()) {
                 entry.add("derived", JsonOutput.strings(each.match().derivedSteps()));
             }
+            if (!each.row().terms().isEmpty()) {
+                JsonObject row = new JsonObject();
+                each.row().texts().forEach(row::addProperty);
+                entry.add("row", row);
+            }
             entry.add("instances", instances);
             found.add(entry);
         }
@@ -136,7 +158,7 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
     static void warnIfDegraded(Environment environment, DegradedReason reason) {
         if (reason == DegradedReason.INCOMPLETE) {
             environment.printStatus(
-                    "the result may be incomplete: the registry has just restarted, or some nodes did not respond"
+                    "the result may be incomplete: the registry has just restarted, or some nodes are unreachable"
                             + " or are not up to date");
         } else if (reason == DegradedReason.EXPIRY_PAUSED) {
             environment.printStatus("the result may include dead instances: self-preservation has paused lease expiry,"
@@ -163,6 +185,15 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
                 tag.startsWith("<") || tag.indexOf(':') < 0 ? DescriptionText.withOriginalNames(tag) : "<" + tag + ">");
     }
 
+    /** Strings keep their quotes and escapes, so that a value cannot pass for another line. */
+    private static String shown(Term term, TermExpander terms) {
+        return switch (term) {
+            case Iri iri -> shown(iri.value(), terms);
+            case Literal literal ->
+                BARE.matcher(literal.ntriples()).matches() ? literal.lexical() : terms.abbreviate(literal.ntriples());
+        };
+    }
+
     /** Says how a tag relates to a term, in the console's words. */
     static String relation(Degree degree) {
         return switch (degree) {
@@ -186,6 +217,11 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
         Match match = found.match();
         out.line(shown(match.tag(), terms)
                 + (isIdentical(match) ? "" : " (" + relation(match.degree()) + steps(match.distance()) + ")"));
+        found.row().terms().forEach((variable, term) -> {
+            if (!variable.equals("provider")) { // the tag shows it
+                out.line("  ?" + variable + " = " + shown(term, terms));
+            }
+        });
         List<List<String>> rows = new ArrayList<>();
         for (Instance instance : found.instances()) {
             rows.add(List.of(

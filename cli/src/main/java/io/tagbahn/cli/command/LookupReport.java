@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.terms.TermExpander;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Namespace;
 
 /** A result that {@code discover} and {@code watch} print. */
@@ -12,6 +13,8 @@ interface LookupReport {
 
     /** Returns the number of things found. */
     int count();
+
+    DegradedReason degradedReason();
 
     JsonObject json();
 
@@ -33,7 +36,11 @@ interface LookupReport {
         }
     }
 
+    /** An empty result that may be incomplete does not show that nothing is registered. */
     default int exitCode() {
-        return count() == 0 ? ExitCode.NOTHING_FOUND : ExitCode.DONE;
+        if (count() > 0) {
+            return ExitCode.DONE;
+        }
+        return degradedReason() == DegradedReason.INCOMPLETE ? ExitCode.UNAVAILABLE : ExitCode.NOTHING_FOUND;
     }
 }

@@ -5,7 +5,7 @@ import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.HelpGroup;
 import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.cli.console.UsageError;
-import io.tagbahn.client.ClientVariables;
+import io.tagbahn.client.internal.config.ClientVariables;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import java.util.Optional;

@@ -7,10 +7,9 @@ import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.Output;
 import io.tagbahn.cli.console.UsageError;
-import io.tagbahn.client.ClientState;
-import io.tagbahn.client.ClientVariables;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.internal.config.ClientVariables;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.NodeReport;
 import io.tagbahn.model.NodeStatus;
@@ -71,7 +70,7 @@ public final class NodeCommand implements Callable<Integer> {
             config = config.withRegistries(named);
         }
         try (RegistryClient client = RegistryClient.connect(config)) {
-            report = ClientState.report(client);
+            report = client.engine().report();
         }
         NodeStatus status = report.status();
         if (config.registries().size() > 1) {

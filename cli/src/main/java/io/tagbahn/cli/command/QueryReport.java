@@ -6,17 +6,23 @@ import com.google.gson.JsonObject;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.Output;
 import io.tagbahn.cli.terms.TermExpander;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.TermMatch;
-import io.tagbahn.semantics.Reasons;
+import io.tagbahn.semantics.internal.Reasons;
 import java.util.Locale;
 import java.util.OptionalDouble;
 
 /** The result of a query over several terms, as text or JSON. */
 record QueryReport(QueryResult result) implements LookupReport {
+
+    @Override
+    public DegradedReason degradedReason() {
+        return result.degradedReason();
+    }
 
     @Override
     public int count() {

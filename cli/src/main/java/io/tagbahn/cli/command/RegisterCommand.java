@@ -25,7 +25,6 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.LeaseGrant;
-import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
@@ -35,7 +34,7 @@ import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
 import io.tagbahn.model.TagsWithAxioms;
-import io.tagbahn.semantics.description.DescriptionText;
+import io.tagbahn.semantics.internal.description.DescriptionText;
 import io.tagbahn.text.Durations;
 import io.tagbahn.text.Plural;
 import java.nio.file.Path;
@@ -44,6 +43,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -73,7 +73,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "Exits with 2 if another process takes over the same id.",
+            "Exits with 2 if another service has the id, or if another process takes it over.",
             "",
             "Examples:",
             "  tagbahn register --name payments --address 10.0.0.5:8080 --concept card-payment",
@@ -98,7 +98,7 @@ public final class RegisterCommand implements Callable<Integer> {
 
     private static final Duration WAIT_DEFAULT = Duration.ofMinutes(1);
 
-    /** Limits how long an unresponsive registry can delay the start of a command that is hidden until its check passes. */
+    /** Limits how long an unresponsive registry can delay a start, for each request that the start waits for. */
     private static final Duration START_DELAY_MAX = Duration.ofSeconds(2);
 
     private final Environment environment;
@@ -213,6 +213,13 @@ public final class RegisterCommand implements Callable<Integer> {
                     "On SIGINT or SIGTERM, let COMMAND serve this long after deregistering, and then forward the signal. A second signal ends the wait. Default: 5s.")
     private Duration drain = Duration.ofSeconds(5);
 
+    @Option(
+            names = "--stop-signal",
+            paramLabel = "NAME",
+            description =
+                    "Send COMMAND this signal after the drain, such as QUIT for nginx. Default: the signal that began the drain.")
+    private @Nullable String stopSignal;
+
     @Parameters(paramLabel = "COMMAND", hidden = true) // the synopsis would show it before the options
     private List<String> command = new ArrayList<>();
 
@@ -239,9 +246,14 @@ public final class RegisterCommand implements Callable<Integer> {
             if (!command.isEmpty()) {
                 RegistryWait.await(client, config, hasConceptNames() ? waitWhileRunning() : Duration.ZERO, environment);
                 List<Tag> all = withConcepts(given, client);
+                checkId(client, instance);
                 Listener listener = new Listener(environment);
                 return new RegisteredProcess(
-                                environment, startDelayMax(instance), drain, kept -> deregister(kept) == ExitCode.DONE)
+                                environment,
+                                startDelayMax(instance),
+                                drain,
+                                stopSignal(),
+                                kept -> deregister(kept) == ExitCode.DONE)
                         .run(command, () -> client.keepRegistered(instance, all, listener), listener.ended);
             }
             if (!once && !persistent) {
@@ -251,6 +263,11 @@ public final class RegisterCommand implements Callable<Integer> {
             List<Tag> all = withConcepts(given, client);
             return persistent ? registerPersistent(client, instance, all) : registerOnce(client, instance, all);
         }
+    }
+
+    private Optional<String> stopSignal() {
+        return Optional.ofNullable(stopSignal)
+                .map(name -> name.toUpperCase(Locale.ROOT).replaceFirst("^SIG", ""));
     }
 
     private void checkCombination() {
@@ -265,10 +282,16 @@ public final class RegisterCommand implements Callable<Integer> {
             throw new UsageError("only one of --description and --tags-file can read standard input");
         }
         if (command.isEmpty()) {
-            if (parsed.hasMatchedOption("--drain")) {
-                throw new UsageError("--drain needs a command; add -- COMMAND");
+            for (String option : List.of("--drain", "--stop-signal")) {
+                if (parsed.hasMatchedOption(option)) {
+                    throw new UsageError(option + " needs a command; add -- COMMAND");
+                }
             }
             return;
+        }
+        if (!stopSignal().map(RegisteredProcess.CHILD_STOP_SIGNALS::contains).orElse(true)) {
+            throw new UsageError("--stop-signal must be one of "
+                    + String.join(", ", RegisteredProcess.CHILD_STOP_SIGNALS) + ", got '" + stopSignal + "'");
         }
         List<String> words = parsed.originalArgs();
         if (words.indexOf("--") != words.size() - command.size() - 1) {
@@ -283,12 +306,26 @@ public final class RegisterCommand implements Callable<Integer> {
 
     /** A restarted command must be hidden before it listens. Until it registers, its predecessor is listed at its address. */
     private Duration startDelayMax(Instance instance) {
-        return instance.check().filter(HealthCheck::hiddenUntilPass).isPresent()
-                ? registry.timeout().orElse(environment.timeout(START_DELAY_MAX))
-                : Duration.ZERO;
+        return instance.check().filter(HealthCheck::hiddenUntilPass).isPresent() ? startDelayMax() : Duration.ZERO;
+    }
+
+    private Duration startDelayMax() {
+        return registry.timeout().orElse(environment.timeout(START_DELAY_MAX));
+    }
+
+    /** A default id has the service's name and address, so only a chosen one can belong to another service. */
+    private void checkId(RegistryClient client, Instance instance) {
+        if (id != null) {
+            holder(client, instance).ifPresent(holder -> holder.checkSameService(instance));
+        }
+    }
+
+    private Optional<IdHolder> holder(RegistryClient client, Instance instance) {
+        return IdHolder.find(client, instance.id(), startDelayMax());
     }
 
     private int registerPersistent(RegistryClient client, Instance instance, List<Tag> all) {
+        checkId(client, instance);
         long start = environment.nanos().getAsLong();
         LeaseGrant grant = client.registerPersistent(instance, all);
         print(grant, all.size(), start, grant.warnings());
@@ -368,13 +405,13 @@ public final class RegisterCommand implements Callable<Integer> {
     }
 
     private int registerOnce(RegistryClient client, Instance instance, List<Tag> all) {
-        Optional<ListedInstance> earlier = SupersededLease.find(client, instance.id());
+        Optional<IdHolder> earlier = holder(client, instance);
+        earlier.ifPresent(holder -> holder.checkSameService(instance));
         long start = environment.nanos().getAsLong();
         List<List<Tag>> parts = parts(all);
         List<Tag> first = TagsWithAxioms.derive(parts.get(0), all);
         LeaseGrant grant = client.advertise(part(instance, first, RegisterMode.REPLACE, OptionalLong.empty()));
-        earlier.flatMap(listed -> SupersededLease.warning(listed, instance, grant))
-                .ifPresent(environment::printWarning);
+        earlier.flatMap(holder -> holder.warning(instance, grant)).ifPresent(environment::printWarning);
         List<TagWarning> warnings = new ArrayList<>(grant.warnings());
         OptionalLong generation = OptionalLong.of(grant.generation());
         for (List<Tag> part : parts.subList(1, parts.size())) {
@@ -415,6 +452,7 @@ public final class RegisterCommand implements Callable<Integer> {
             return ExitCode.DONE;
         }
         List<Tag> all = withConcepts(given, client);
+        checkId(client, instance);
         long start = environment.nanos().getAsLong();
         Listener listener = new Listener(environment);
         CompletableFuture<Registration> registering = RegistryWait.untilRoom(

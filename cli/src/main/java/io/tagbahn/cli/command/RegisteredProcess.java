@@ -4,7 +4,6 @@ package io.tagbahn.cli.command;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.ProcessSignals;
-import io.tagbahn.client.ClientState;
 import io.tagbahn.client.Registration;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.LeaseGrant;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,8 +43,15 @@ final class RegisteredProcess {
     /** These are forwarded at once. {@code QUIT} is missing because the JVM lets no program handle it. */
     private static final List<String> OTHER_SIGNALS = List.of("HUP", "USR1", "USR2", "WINCH");
 
-    /** Set by the launcher if it had to change the locale; holds the caller's {@code LC_ALL}. */
-    private static final String CALLER_LOCALE = "TAGBAHN_CALLER_LC_ALL";
+    /** The signals that the user may choose to stop the child. */
+    static final List<String> CHILD_STOP_SIGNALS =
+            List.of("TERM", "INT", "QUIT", "HUP", "USR1", "USR2", "WINCH", "KILL");
+
+    /** The launcher may change these for this JVM. It then keeps the child's value, or an empty one for none, under {@link #KEPT}. */
+    private static final List<String> LAUNCHER_VARIABLES =
+            List.of("LC_ALL", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "_JAVA_SR_SIGNUM");
+
+    private static final String KEPT = "TAGBAHN_CALLER_";
 
     private enum Phase {
         SERVING,
@@ -56,6 +63,7 @@ final class RegisteredProcess {
     private final Environment environment;
     private final Duration startDelayMax;
     private final Duration drain;
+    private final Optional<String> stopSignal;
     private final Predicate<Registration> deregister;
 
     /** Work for the command's thread, from signal handlers and the client. Each event adds one task. */
@@ -71,12 +79,18 @@ final class RegisteredProcess {
      * @param startDelayMax how long the child's start waits for the registration; with zero, the child starts first
      * @param deregister returns false if the registry did not confirm the deregistration
      * @param drain how long the child keeps serving after a stop signal has deregistered it
+     * @param stopSignal what the child gets after the drain, instead of the signal that this process has received
      */
     RegisteredProcess(
-            Environment environment, Duration startDelayMax, Duration drain, Predicate<Registration> deregister) {
+            Environment environment,
+            Duration startDelayMax,
+            Duration drain,
+            Optional<String> stopSignal,
+            Predicate<Registration> deregister) {
         this.environment = environment;
         this.startDelayMax = startDelayMax;
         this.drain = drain;
+        this.stopSignal = stopSignal;
         this.deregister = deregister;
     }
 
@@ -115,7 +129,7 @@ final class RegisteredProcess {
         Registration kept = register.get();
         registration = kept;
         kept.registered().thenAccept(this::printRegistered);
-        ClientState.firstResponse(kept).whenComplete((grant, error) -> {
+        kept.firstResponse().whenComplete((grant, error) -> {
             if (error != null && Futures.cause(error) instanceof Overloaded refusal) {
                 environment.printWarning("not registered yet; retrying: " + refusal.getMessage());
             }
@@ -179,12 +193,14 @@ final class RegisteredProcess {
         return process.onExit().join().exitValue();
     }
 
-    private static Process start(List<String> command) throws IOException {
+    private Process start(List<String> command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         Map<String, String> variables = builder.environment();
-        String locale = variables.remove(CALLER_LOCALE);
-        if (locale != null) {
-            variables.compute("LC_ALL", (name, ours) -> locale.isEmpty() ? null : locale);
+        for (String name : LAUNCHER_VARIABLES) {
+            String kept = variables.remove(KEPT + name);
+            if (kept != null) {
+                variables.compute(name, (same, ours) -> kept.isEmpty() ? null : kept);
+            }
         }
         return builder.start();
     }
@@ -221,7 +237,7 @@ final class RegisteredProcess {
     private void endDrain(String signal) {
         if (phase == Phase.DRAINING) {
             phase = Phase.STOPPING;
-            forward(signal);
+            forward(stopSignal.orElse(signal));
         }
     }
 
@@ -234,7 +250,7 @@ final class RegisteredProcess {
         if (kept.grant().isEmpty()) {
             rejection = reason;
             phase = Phase.STOPPING;
-            forward("TERM");
+            forward(stopSignal.orElse("TERM"));
         } else {
             environment.printWarning("the command keeps running, but is no longer registered: " + reason.getMessage());
         }

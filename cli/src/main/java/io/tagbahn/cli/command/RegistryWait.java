@@ -117,7 +117,9 @@ final class RegistryWait implements AutoCloseable {
     }
 
     static boolean isDown(RegistryException error) {
-        return error instanceof Unreachable || error instanceof OutcomeUnknown || error instanceof NotReady;
+        return (error instanceof Unreachable && !error.isDueTo(ErrorCause.UNENCRYPTED_TOKEN))
+                || error instanceof OutcomeUnknown
+                || error instanceof NotReady;
     }
 
     /** A connection that is merely closed does not count, because a load balancer does that while no node is behind it. */

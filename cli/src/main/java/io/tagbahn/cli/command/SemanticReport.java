@@ -10,7 +10,6 @@ import io.tagbahn.model.Locality;
 import io.tagbahn.model.Match;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -22,7 +21,7 @@ final class SemanticReport {
 
     /** Infers in the client. */
     static DiscoveryReport of(SemanticIndex index, MatchQuery query) {
-        return run(() -> index.discover(query), query);
+        return run(() -> index.discover(query));
     }
 
     /** Lists the tags in the query's order, without a distance. */
@@ -31,7 +30,7 @@ final class SemanticReport {
             SemanticAnswer answer = index.select(selector);
             return new DiscoveryReport(
                     answer.matches().stream()
-                            .map(match -> Found.exactly(match.tag(), match.instances()))
+                            .map(match -> Found.exactly(match.tag(), match.instances(), match.row()))
                             .toList(),
                     answer.degradedReason(),
                     answer.diagnostics());
@@ -42,28 +41,24 @@ final class SemanticReport {
 
     /** Infers in the registry. */
     static DiscoveryReport of(RegistryClient client, MatchQuery query, Optional<Locality> near) {
-        return run(() -> client.semanticDiscover(query, near), query);
+        return run(() -> client.semanticDiscover(query, near));
     }
 
-    private static DiscoveryReport run(Supplier<SemanticAnswer> lookup, MatchQuery query) {
+    private static DiscoveryReport run(Supplier<SemanticAnswer> lookup) {
         try {
-            return of(lookup.get(), query);
+            return of(lookup.get());
         } catch (InvalidArgument e) {
             throw e.field().equals("pattern") ? e.at("--concept") : e; // a name that does not resolve
         }
     }
 
-    static DiscoveryReport of(SemanticAnswer answer, MatchQuery query) {
+    static DiscoveryReport of(SemanticAnswer answer) {
         List<Found> found = answer.matches().stream()
                 .map(match -> new Found(
                         new Match(match.tag(), match.degree(), match.distance(), match.explanation()),
-                        match.instances()))
+                        match.instances(),
+                        match.row()))
                 .toList();
-        List<String> diagnostics = new ArrayList<>(answer.diagnostics());
-        // A node of an earlier release does not say that it has reached the limit.
-        query.limitDiagnostic(found.size())
-                .filter(diagnostic -> !diagnostics.contains(diagnostic))
-                .ifPresent(diagnostics::add);
-        return new DiscoveryReport(found, answer.degradedReason(), diagnostics);
+        return new DiscoveryReport(found, answer.degradedReason(), answer.diagnostics());
     }
 }

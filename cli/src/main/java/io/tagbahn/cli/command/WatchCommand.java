@@ -13,9 +13,8 @@ import io.tagbahn.cli.terms.TermExpander;
 import io.tagbahn.cli.terms.TermOptions;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticAnswer;
-import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
-import io.tagbahn.client.Watches;
+import io.tagbahn.client.internal.runtime.Subscription;
 import io.tagbahn.model.CallerKind;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
@@ -26,9 +25,11 @@ import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.MatchQuery;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -136,18 +137,18 @@ public final class WatchCommand implements Callable<Integer> {
     }
 
     private int run(
-            BiFunction<RegistryClient, BlockingQueue<Event>, List<Watch>> start, TermExpander terms, long left) {
+            BiFunction<RegistryClient, BlockingQueue<Event>, List<Subscription>> start, TermExpander terms, long left) {
         environment.stop().enableGracefulStop();
         environment.stop().surviveHangUp();
         BlockingQueue<Event> events = new LinkedBlockingQueue<>(WAITING_MAX);
         CallerKind kind = environment.out().isTerminal() ? CallerKind.PERSON : CallerKind.AUTOMATIC;
         try (RegistryClient client = scope.connect(registry, environment, kind)) {
             client.status(); // fail fast if no node is reachable
-            List<Watch> watches = start.apply(client, events);
+            List<Subscription> watches = start.apply(client, events);
             try {
                 print(events, terms, left);
             } finally {
-                watches.forEach(Watch::close);
+                watches.forEach(Subscription::close);
             }
         }
         return ExitCode.DONE;
@@ -159,8 +160,8 @@ public final class WatchCommand implements Callable<Integer> {
         return queryOptions.query(required, terms, mode.mode(), explain, Optional.empty());
     }
 
-    private static Watch watch(RegistryClient client, InstanceQuery query, BlockingQueue<Event> events) {
-        return Watches.raw(client).watch(query, new Queued<QueryResult>(query.toString(), events) {
+    private static Subscription watch(RegistryClient client, InstanceQuery query, BlockingQueue<Event> events) {
+        return client.engine().rawWatches().watch(query, new Queued<QueryResult>(query.toString(), events) {
             @Override
             LookupReport found(QueryResult result) {
                 return new QueryReport(result);
@@ -188,11 +189,11 @@ public final class WatchCommand implements Callable<Integer> {
         }
     }
 
-    private static List<Watch> watches(
+    private static List<Subscription> watches(
             RegistryClient client, List<String> spellings, List<MatchQuery> queries, BlockingQueue<Event> events) {
-        List<Watch> watches = new ArrayList<>();
+        List<Subscription> watches = new ArrayList<>();
         if (!spellings.isEmpty()) {
-            watches.add(Watches.raw(client).watch(spellings, new Queued<TagPeers>("tags", events) {
+            watches.add(client.engine().rawWatches().watch(spellings, new Queued<TagPeers>("tags", events) {
                 @Override
                 DiscoveryReport found(TagPeers peers) {
                     return new DiscoveryReport(
@@ -207,14 +208,15 @@ public final class WatchCommand implements Callable<Integer> {
             }));
         }
         for (MatchQuery query : queries) {
-            watches.add(Watches.raw(client)
+            watches.add(client.engine()
+                    .rawWatches()
                     .watch(
                             query,
                             Optional.empty(),
                             new Queued<SemanticAnswer>(query.pattern().spelling(), events) {
                                 @Override
                                 DiscoveryReport found(SemanticAnswer answer) {
-                                    return SemanticReport.of(answer, query);
+                                    return SemanticReport.of(answer);
                                 }
                             }));
         }
@@ -254,6 +256,7 @@ public final class WatchCommand implements Callable<Integer> {
 
     private void print(BlockingQueue<Event> events, TermExpander terms, long most) {
         long left = most;
+        Set<String> answered = new HashSet<>();
         while (left > 0 && !environment.stop().isRaised()) {
             Optional<Event> event = next(events);
             if (event.isEmpty()) {
@@ -261,15 +264,19 @@ public final class WatchCommand implements Callable<Integer> {
             }
             if (event.get().error().isPresent()) {
                 RegistryException error = event.get().error().get();
-                if (error instanceof InvalidArgument invalid && invalid.field().equals("pattern")) {
+                boolean isFirst = !answered.contains(event.get().target());
+                if (isFirst
+                        && error instanceof InvalidArgument invalid
+                        && invalid.field().equals("pattern")) {
                     throw invalid.at("--concept"); // a name that does not resolve
                 }
-                if (error instanceof InvalidArgument || error instanceof Unauthorized) {
+                if (isFirst && (error instanceof InvalidArgument || error instanceof Unauthorized)) {
                     throw error; // retrying cannot help
                 }
                 environment.printStatus(Failure.of(error).message());
                 continue;
             }
+            answered.add(event.get().target());
             LookupReport found = event.get().found().orElse(DiscoveryReport.NOTHING);
             if (json.isEnabled()) {
                 JsonObject document = new JsonObject();

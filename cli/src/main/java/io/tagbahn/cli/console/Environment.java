@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.console;
 
+import io.tagbahn.model.Secrets;
 import io.tagbahn.text.Line;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -82,7 +83,7 @@ public record Environment(
 
     /** Prints a status line to standard error. */
     public void printStatus(String message) {
-        err.println("tagbahn: " + TerminalText.line(message));
+        err.println("tagbahn: " + TerminalText.line(Secrets.redact(message)));
     }
 
     /** Prints a warning to standard error. The label tells it from the error of a failed command. */
@@ -105,6 +106,6 @@ public record Environment(
 
     /** Prints what to do next, indented below a status line. */
     public void printHint(String hint) {
-        err.println("  " + TerminalText.line(hint));
+        err.println("  " + TerminalText.line(Secrets.redact(hint)));
     }
 }

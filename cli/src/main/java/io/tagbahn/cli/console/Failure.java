@@ -62,6 +62,13 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                                 case NOT_ALLOWED -> "ask an operator of the registry for a token with that permission";
                             }));
         }
+        if (isDueTo(error, ErrorCause.UNENCRYPTED_TOKEN)) {
+            return new Failure(
+                    ExitCode.USAGE,
+                    message,
+                    Optional.of(
+                            "to use TLS, pass --tls or --tls-ca FILE; for an import's source, --source-tls or --source-ca FILE"));
+        }
         // A script must not mistake a misspelt namespace for an empty one.
         if (error instanceof NotFound && isDueTo(error, ErrorCause.UNKNOWN_NAMESPACE)) {
             return new Failure(ExitCode.USAGE, message, Optional.empty());

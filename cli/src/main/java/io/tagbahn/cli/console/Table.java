@@ -3,6 +3,7 @@ package io.tagbahn.cli.console;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -152,7 +153,7 @@ public final class Table {
                 lines.add(word);
             }
         }
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 
     /** A cell's indentation counts as a part of its first word. */

@@ -18,6 +18,7 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.Plural;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -43,6 +45,7 @@ import picocli.CommandLine.Option;
             "Make the persistent registrations match a YAML file.",
             "",
             "Checks the whole file first, and writes only what differs. Repeat it after a failure."
+                    + " Leaves alone what a running service or an import has registered, and exits with 2 if the file would replace it."
         },
         footer = {"", "Example:", "  tagbahn apply -f services.yaml --prune --dry-run"})
 @ChangesRegistry
@@ -71,6 +74,11 @@ public final class ApplyCommand implements Callable<Integer> {
             description = "Deregister the namespace's persistent instances that are not in the file.")
     private boolean prune;
 
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Also replace and prune what a running service or an import has registered.")
+    private boolean yes;
+
     @Mixin
     private JsonOption json = new JsonOption();
 
@@ -84,38 +92,93 @@ public final class ApplyCommand implements Callable<Integer> {
     public Integer call() {
         try (RegistryClient client =
                 registry.asTarget(environment).connect(environment, namespace.target(environment))) {
-            List<RegisterRequest> wanted = read(client);
-            Reconciliation changes = Reconciliation.of(client, wanted);
-            Set<InstanceId> leased = changes.leased(client);
-            List<LeaseRef> deletions = prune ? changes.unlisted() : List.of();
-            Consumer<InstanceId> printWrite =
-                    id -> print(changes.existing().containsKey(id) || leased.contains(id) ? "updated" : "created", id);
-            if (dryRun) {
-                changes.writes().stream().map(Reconciliation::id).forEach(id -> {
-                    printWrite.accept(id);
-                    if (leased.contains(id)) {
-                        environment.printWarning(id
-                                + ": would replace a running instance with this id, whose heartbeats would then fail");
-                    }
-                });
-                deletions.forEach(registration -> print("deleted", registration.instanceId()));
-            } else if (!changes.writes().isEmpty() || !deletions.isEmpty()) {
-                Map<InstanceId, Long> written = write(client, changes.writes(), printWrite);
-                delete(client, deletions);
-                confirm(client, wanted, written);
-            }
-            environment.out().flush();
-            int created = changes.missing().size() - leased.size();
-            environment.printStatus((dryRun ? "dry run: " : "") + created + " created, "
-                    + (changes.writes().size() - created) + " updated, " + deletions.size() + " deleted, "
-                    + changes.unchanged() + " unchanged");
-            JsonObject result = new JsonObject();
-            result.addProperty("dryRun", dryRun);
-            result.add("changes", printed);
-            result.addProperty("unchanged", changes.unchanged());
-            json.printIfEnabled(environment, result);
+            return apply(client, read(client));
         }
-        return ExitCode.DONE;
+    }
+
+    private int apply(RegistryClient client, List<RegisterRequest> wanted) {
+        Reconciliation changes = Reconciliation.of(client, wanted);
+        List<RegisterRequest> writes = permitted(changes, changes.writes());
+        writes.forEach(request -> request.instance().host().refuseWildcard(Reconciliation.id(request) + ": host"));
+        List<RegisterRequest> refused = changes.writes().stream()
+                .filter(request -> isProtected(changes, request))
+                .toList();
+        List<LeaseRef> deletions = deletions(changes, refused);
+        Consumer<InstanceId> printWrite = id -> print(changes.replaces(id) ? "updated" : "created", id);
+        if (dryRun) {
+            writes.stream().map(Reconciliation::id).forEach(id -> {
+                printWrite.accept(id);
+                if (changes.owners().containsKey(id)) {
+                    environment.printWarning(id + ": would replace the registration of "
+                            + changes.owners().get(id));
+                }
+            });
+            deletions.forEach(registration -> print("deleted", registration.instanceId()));
+        } else if (!writes.isEmpty() || !deletions.isEmpty()) {
+            Map<InstanceId, Long> written = write(client, writes, printWrite);
+            delete(client, deletions);
+            confirm(client, wanted, refused, written);
+        }
+        environment.out().flush();
+        int kept = prune ? changes.unlisted().size() - deletions.size() : 0;
+        printLeftAlone(changes, refused);
+        long updated = writes.stream()
+                .map(Reconciliation::id)
+                .filter(changes::replaces)
+                .count();
+        environment.printStatus((dryRun ? "dry run: " : "") + (writes.size() - updated) + " created, " + updated
+                + " updated, " + deletions.size() + " deleted, " + changes.unchanged() + " unchanged"
+                + (kept == 0 ? "" : ", " + kept + " kept")
+                + (refused.isEmpty() ? "" : ", " + refused.size() + " refused"));
+        JsonObject result = new JsonObject();
+        result.addProperty("dryRun", dryRun);
+        result.add("changes", printed);
+        result.addProperty("unchanged", changes.unchanged());
+        result.addProperty("kept", kept);
+        result.addProperty("refused", refused.size());
+        json.printIfEnabled(environment, result);
+        return refused.isEmpty() ? ExitCode.DONE : ExitCode.USAGE;
+    }
+
+    private boolean isProtected(Reconciliation changes, RegisterRequest request) {
+        return !yes && changes.owners().containsKey(Reconciliation.id(request));
+    }
+
+    private List<RegisterRequest> permitted(Reconciliation changes, List<RegisterRequest> requests) {
+        return requests.stream()
+                .filter(request -> !isProtected(changes, request))
+                .toList();
+    }
+
+    /** A service with a refused entry is not pruned, because that entry may be meant to replace its last instance. */
+    private List<LeaseRef> deletions(Reconciliation changes, List<RegisterRequest> refused) {
+        Set<ServiceName> incomplete = refused.stream()
+                .map(request -> request.instance().serviceName())
+                .collect(Collectors.toSet());
+        return permitted(changes, prune ? changes.unlisted() : List.of()).stream()
+                .filter(registration ->
+                        !incomplete.contains(registration.instance().serviceName()))
+                .map(changes::asRead)
+                .toList();
+    }
+
+    private void printLeftAlone(Reconciliation changes, List<RegisterRequest> refused) {
+        List<RegisterRequest> others = changes.unlisted().stream()
+                .filter(registration -> prune && isProtected(changes, registration))
+                .toList();
+        if (!others.isEmpty()) {
+            environment.printStatus("kept " + Plural.of(others.size(), "instance")
+                    + " that services or imports have registered, such as " + Reconciliation.id(others.get(0))
+                    + "; callers would lose them, so only --yes prunes them");
+        }
+        refused.stream()
+                .map(Reconciliation::id)
+                .forEach(id -> environment.printWarning(id + ": refused to replace the registration of "
+                        + changes.owners().get(id) + ", whose callers would lose its address and tags"));
+        if (!refused.isEmpty()) {
+            environment.printHint(
+                    "remove each refused entry or give it another id, or pass --yes to replace the registration");
+        }
     }
 
     /** Returns the generation of each write. */
@@ -153,10 +216,15 @@ public final class ApplyCommand implements Callable<Integer> {
      *
      * @throws NotReady if the registrations do not match the file
      */
-    private void confirm(RegistryClient client, List<RegisterRequest> wanted, Map<InstanceId, Long> written) {
+    private void confirm(
+            RegistryClient client,
+            List<RegisterRequest> wanted,
+            List<RegisterRequest> refused,
+            Map<InstanceId, Long> written) {
         Reconciliation remaining = Reconciliation.of(client, wanted);
-        if (!remaining.missing().isEmpty()) {
-            written.putAll(write(client, remaining.missing(), id -> print("created", id)));
+        List<RegisterRequest> pruned = permitted(remaining, remaining.missing());
+        if (!pruned.isEmpty()) {
+            written.putAll(write(client, pruned, id -> print("created", id)));
             remaining = Reconciliation.of(client, wanted);
         }
         List<InstanceId> conflicts = new ArrayList<>();
@@ -166,9 +234,8 @@ public final class ApplyCommand implements Callable<Integer> {
                 conflicts.add(id);
             }
         }
-        if (prune) {
-            remaining.unlisted().forEach(registration -> conflicts.add(registration.instanceId()));
-        }
+        conflicts.removeAll(refused.stream().map(Reconciliation::id).collect(Collectors.toSet()));
+        deletions(remaining, refused).forEach(registration -> conflicts.add(registration.instanceId()));
         if (!conflicts.isEmpty()) {
             environment.out().flush();
             throw new NotReady(

@@ -31,9 +31,10 @@ final class ExportMarks {
         boolean isOpen = false;
         int last = 0;
         for (Line line : file.lines()) {
-            isOpen = isOpen
-                    ? !ENDS.matcher(line.text()).lookingAt()
-                    : STARTS.matcher(line.text()).lookingAt();
+            if (line.text().contains("#")
+                    && (isOpen ? ENDS : STARTS).matcher(line.text()).lookingAt()) {
+                isOpen = !isOpen;
+            }
             last = line.number();
         }
         if (isOpen) {

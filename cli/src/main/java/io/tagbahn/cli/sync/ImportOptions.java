@@ -7,6 +7,7 @@ import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.cli.sync.ImportCommand.Product;
+import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.TlsConfig;
 import io.tagbahn.client.TokenSource;
 import io.tagbahn.model.ImportMetadata;
@@ -14,6 +15,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,7 +107,8 @@ final class ImportOptions {
 
     @Option(
             names = "--allow-filtered",
-            description = "Delete copies even if Consul's ACLs hide some services or instances from the token.")
+            description =
+                    "Delete copies even if Consul's ACLs hide some services or instances, or may do so because there is no token.")
     boolean allowFiltered;
 
     @Option(names = "--dry-run", description = "Print the changes without making them.")
@@ -138,8 +141,11 @@ final class ImportOptions {
                             + CREDENTIALS + ".")
     private @Nullable Path credentialsFile;
 
-    @Option(names = "--source-tls", description = "Use TLS with a Tagbahn source, and trust the public CAs.")
-    private boolean tls;
+    @Option(
+            names = "--source-tls",
+            description =
+                    "Use TLS with a Tagbahn source, and trust the public CAs. With --source-tls=false, send its token unencrypted even beyond loopback.")
+    private @Nullable Boolean tls;
 
     @Option(
             names = "--source-ca",
@@ -161,6 +167,11 @@ final class ImportOptions {
 
     void check() {
         checkProduct();
+        // The credentials of other products have no form by which an error could hide them.
+        if (credentialsFile != null && !Files.exists(credentialsFile)) {
+            throw new InvalidArgument(
+                    "--credentials-file", "no such file; pass the name of a file, or set " + CREDENTIALS);
+        }
         if (follow && dryRun) {
             throw new UsageError("--follow and --dry-run cannot be used together");
         }
@@ -209,7 +220,7 @@ final class ImportOptions {
         allow("--max-stale", maxStale != null, Product.KUBERNETES, Product.TAGBAHN);
         allow("--trust-for", trust != null, Product.KUBERNETES, Product.TAGBAHN);
         allow("--kubeconfig", kubeconfig != null, Product.KUBERNETES);
-        allow("--source-tls", tls, Product.TAGBAHN);
+        allow("--source-tls", Boolean.TRUE.equals(tls), Product.TAGBAHN);
         allow("--source-cert", certificate != null, Product.TAGBAHN);
     }
 
@@ -282,10 +293,12 @@ final class ImportOptions {
         return Optional.ofNullable(authorities);
     }
 
-    Optional<TlsConfig> sourceTls() {
-        return tls || authorities != null || certificate != null
-                ? Optional.of(new TlsConfig(authorities(), Optional.ofNullable(certificate), Optional.ofNullable(key)))
-                : Optional.empty();
+    RegistryClientConfig withSourceTls(RegistryClientConfig config) {
+        if (authorities != null || certificate != null) {
+            return config.withTls(
+                    new TlsConfig(authorities(), Optional.ofNullable(certificate), Optional.ofNullable(key)));
+        }
+        return tls == null ? config : config.withTls(tls);
     }
 
     /** A token in a file can be replaced while the import runs. */

@@ -44,7 +44,7 @@ final class ImportOutput implements AutoCloseable {
                         address, Set.of(), created::state, watchdog, created::scrape, environment.nanos()));
         admin.ifPresent(listener -> environment.printStatus(
                 "serving /health and /metrics on port " + listener.address().getPort()));
-        registry.threads().forEach(watchdog::watch);
+        registry.engine().threads().forEach(watchdog::watch);
         watchdog.watch(created.progress(), WAIT_MAX.plus(options.interval()));
         if (options.follow) {
             watchdog.start();

@@ -5,6 +5,7 @@ import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.importer.Entry;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.server.edge.consul.ConsulMaintenance;
@@ -35,7 +36,10 @@ final class ImportSource {
     private final SortedMap<InstanceId, Entry> instances = new TreeMap<>();
     private final List<String> skipped = new ArrayList<>();
 
+    private final Map<InstanceId, InstanceStatus> unreadable = new TreeMap<>();
+
     private boolean filtered;
+    private boolean mayBeFiltered;
 
     private ImportSource() {}
 
@@ -48,6 +52,7 @@ final class ImportSource {
             } else {
                 source.readEureka(client);
             }
+            source.unreadable.keySet().removeAll(source.instances.keySet());
         } catch (InvalidArgument e) {
             throw client.unexpected("sent an unexpected response (" + e.getMessage() + ")");
         }
@@ -61,6 +66,16 @@ final class ImportSource {
     /** Returns true if Consul's ACLs have hidden some services or instances. */
     boolean isFiltered() {
         return filtered;
+    }
+
+    /** Returns true if Consul's ACLs may have hidden services without saying so, as they do from a caller without a token. */
+    boolean mayBeFiltered() {
+        return mayBeFiltered;
+    }
+
+    /** Returns the status of each instance that is listed, but could not be mapped. */
+    Map<InstanceId, InstanceStatus> unreadable() {
+        return unreadable;
     }
 
     /** Returns a description of each entry that could not be mapped. */
@@ -83,7 +98,9 @@ final class ImportSource {
                 add(
                         service + " '" + id + "' on "
                                 + entry.get("Node").get("Node").text(),
-                        () -> ofConsul(entry));
+                        () -> ofConsul(entry),
+                        () -> unreadable.put(
+                                ConsulRegistration.idOfHealthEntry(entry), status(isHealthyInConsul(entry))));
             }
         }
     }
@@ -96,7 +113,10 @@ final class ImportSource {
         for (LenientJson application : applications.get("application").items()) {
             for (LenientJson entry : application.get("instance").items()) {
                 String id = entry.get("instanceId").text();
-                add(application.get("name").text() + " '" + id + "'", () -> ofEureka(entry));
+                add(
+                        application.get("name").text() + " '" + id + "'",
+                        () -> ofEureka(entry),
+                        () -> unreadable.put(EurekaRegistration.idOf(entry), status(isHealthyInEureka(entry))));
             }
         }
     }
@@ -115,14 +135,29 @@ final class ImportSource {
         return ImportedOverrides.marked(new Entry(instance, mapped.tags()), override);
     }
 
+    private static boolean isHealthyInConsul(LenientJson entry) {
+        return entry.get("Checks").items().stream()
+                .noneMatch(check -> check.get("Status").text().equals("critical"));
+    }
+
+    private static boolean isHealthyInEureka(LenientJson entry) {
+        return entry.get("status").isAbsent() || entry.get("status").text().equalsIgnoreCase("UP");
+    }
+
+    private static InstanceStatus status(boolean isHealthy) {
+        return isHealthy ? InstanceStatus.UP : InstanceStatus.OUT_OF_SERVICE;
+    }
+
     /** Fetches a document, and notes whether it is complete. */
     private LenientJson get(SourceClient client, String path) {
         SourceClient.Response response = client.get(path);
         filtered |= response.filtered();
+        mayBeFiltered |= response.deniesByDefault() && !client.hasCredentials();
         return response.document();
     }
 
-    private void add(String entry, Supplier<Entry> mapping) {
+    /** @param keep notes the id and the status of an entry that cannot be mapped */
+    private void add(String entry, Supplier<Entry> mapping, Runnable keep) {
         if (instances.size() + skipped.size() >= ENTRIES_MAX) {
             throw new UsageError("the source has more than " + ENTRIES_MAX + " instances");
         }
@@ -136,6 +171,11 @@ final class ImportSource {
             }
         } catch (InvalidArgument | InvalidServiceName e) {
             skipped.add(entry + ": " + e.getMessage());
+            try {
+                keep.run();
+            } catch (InvalidArgument unidentified) {
+                // No copy can have an invalid id, and none may stay in service with an unknown health.
+            }
         }
     }
 }

@@ -14,12 +14,14 @@ import io.tagbahn.importer.Reconciler.Deletions;
 import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.net.ReloadedFiles;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Imports a Consul or Eureka, by reading all of it in each round. */
@@ -107,13 +109,13 @@ final class PolledImport {
         }
         long contactNanos = environment.nanos().getAsLong();
         // A Eureka that has restarted, and a Consul that does not accept the token, list nothing and report no error.
-        boolean empty = source.instances().isEmpty() && !options.allowEmpty;
+        boolean empty = source.instances().isEmpty() && source.unreadable().isEmpty() && !options.allowEmpty;
         boolean filtered = source.isFiltered() && !options.allowFiltered;
         if (empty || filtered) {
             suspendDeletions();
         }
         Map<InstanceId, String> refused = reconcile(
-                source.instances().values(),
+                source,
                 !empty && !filtered && contactNanos - deleteFromNanos >= 0 ? Deletions.ALLOWED : Deletions.SUSPENDED);
 
         Set<String> warnings = new LinkedHashSet<>();
@@ -122,6 +124,11 @@ final class PolledImport {
         if (filtered) {
             warnings.add("Consul's ACLs hide some services or instances from this token, so no copy is deleted;"
                     + " use a token that may read all services and nodes, or pass --allow-filtered");
+        }
+        if (source.mayBeFiltered() && !options.allowFiltered && output.count(Change.KEPT) > 0) {
+            warnings.add(
+                    "Consul's ACLs may hide services from an import without a token, so the copies of missing services"
+                            + " are kept; pass a token with --credentials-file, or --allow-filtered to delete them");
         }
         if (copies.lacksOverrides()) {
             warnings.add("status overrides and maintenance are not copied, so they end when an instance registers here;"
@@ -141,7 +148,8 @@ final class PolledImport {
     }
 
     /** Persistent copies have no heartbeats that would reveal a change, so each round starts by reading them. */
-    private Map<InstanceId, String> reconcile(Collection<Entry> originals, Deletions deletions) {
+    private Map<InstanceId, String> reconcile(ImportSource source, Deletions deletions) {
+        Collection<Entry> originals = source.instances().values();
         if (originals.stream()
                 .anyMatch(entry -> entry.metadata(ImportMetadata.SOURCE).equals(Optional.of(origin.name())))) {
             throw new UsageError("the source lists the copies of this import, so its URL leads to this registry");
@@ -152,6 +160,15 @@ final class PolledImport {
             output.changed(id.toString(), change);
         });
         originals.forEach(reconciler::put);
+        source.unreadable().forEach(reconciler::keep);
+        if (source.mayBeFiltered() && !options.allowFiltered) {
+            // Many clusters let anonymous callers read everything, so the instances of a visible service are still
+            // followed.
+            Set<ServiceName> visible = originals.stream()
+                    .map(entry -> entry.instance().serviceName())
+                    .collect(Collectors.toSet());
+            reconciler.spare(copy -> !visible.contains(copy.instance().serviceName()));
+        }
         reconciler.settle(deletions);
         return reconciler.skipped();
     }

@@ -128,6 +128,13 @@ record Snapshot(
                 + Plural.of(registrationCount(), "persistent registration");
     }
 
+    /** Returns whether a new cluster could have this. Tokens are created at its start, and overrides come and go. */
+    boolean isBlank() {
+        return ontologies.isEmpty()
+                && registrationCount() == 0
+                && namespaces.stream().allMatch(Contents::isPredefined);
+    }
+
     int overrideCount() {
         return namespaces.stream().mapToInt(each -> each.overrides().size()).sum();
     }

@@ -7,13 +7,17 @@ import io.tagbahn.cli.console.ChangesRegistry;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.JsonOption;
+import io.tagbahn.cli.console.UsageError;
+import io.tagbahn.cli.sync.SnapshotRestore.Conflicts;
 import io.tagbahn.cli.sync.SnapshotRestore.Surplus;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryOntologies;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.text.Causes;
 import io.tagbahn.text.Plural;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -44,7 +48,10 @@ public final class SnapshotCommand {
         @Mixin
         private RegistryOptions registry = new RegistryOptions();
 
-        @Parameters(paramLabel = "FILE", description = "Write this file, replacing it if it exists.")
+        @Parameters(
+                paramLabel = "FILE",
+                description =
+                        "Write this file, replacing it if it exists. An empty cluster does not replace a snapshot that has data.")
         private Path file = Path.of("");
 
         @Mixin
@@ -60,6 +67,9 @@ public final class SnapshotCommand {
             try (RegistryClient client = registry.asTarget(environment).connect(environment)) {
                 snapshot = new SnapshotSave(client, ontologies(client, registry), environment::printWarning).read();
             }
+            if (snapshot.isBlank() && Files.isRegularFile(file)) {
+                checkNoDataInFile();
+            }
             try {
                 snapshot.save(file);
             } catch (IOException e) {
@@ -69,6 +79,20 @@ public final class SnapshotCommand {
             json.printIfEnabled(environment, counts(snapshot));
             return ExitCode.DONE;
         }
+
+        /** A scheduled backup keeps running after the cluster has lost its data, which is when the file is needed. */
+        private void checkNoDataInFile() {
+            Snapshot earlier;
+            try {
+                earlier = Snapshot.load(file);
+            } catch (InvalidArgument e) {
+                return; // The file is no usable backup.
+            }
+            if (!earlier.isBlank()) {
+                throw new UsageError("the cluster is empty, so saving would destroy the backup of " + earlier.summary()
+                        + " in " + file + "; restore it, or delete the file to save anyway");
+            }
+        }
     }
 
     /** {@code tagbahn snapshot restore}. */
@@ -77,7 +101,7 @@ public final class SnapshotCommand {
             description = {
                 "Write the contents of a snapshot to a cluster.",
                 "",
-                "Replaces items with the same id. If the cluster rejects an item, restores the rest and exits with 2."
+                "Adds what the cluster lacks. If an item differs from the snapshot, or the cluster rejects it, restores the rest and exits with 2."
                         + " A token is valid afterwards unless the snapshot or this cluster has its revocation."
             },
             footer = {"", "Example:", "  tagbahn snapshot restore backup.zip"})
@@ -100,6 +124,13 @@ public final class SnapshotCommand {
                         + " that the snapshot lacks. Newer tokens stay valid.")
         private boolean prune;
 
+        @Option(
+                names = {"-y", "--yes"},
+                description =
+                        "Replace the items that differ, even if callers lose their hosts. With --prune, also delete"
+                                + " what running services and imports have registered.")
+        private boolean yes;
+
         @Mixin
         private JsonOption json = new JsonOption();
 
@@ -114,13 +145,18 @@ public final class SnapshotCommand {
             SnapshotRestore.Result result;
             try (RegistryClient client = target.connect(environment)) {
                 Surplus surplus = prune ? Surplus.DELETE : Surplus.KEEP;
-                result =
-                        new SnapshotRestore(snapshot, surplus, client, ontologies(client, registry), environment).run();
+                Conflicts conflicts = yes ? Conflicts.FORCE : Conflicts.KEEP;
+                result = new SnapshotRestore(
+                                snapshot, surplus, conflicts, client, ontologies(client, registry), environment)
+                        .run();
             }
-            printKept(result.kept());
+            printKept(result.kept(), "that the snapshot lacks; restore with --prune to delete:");
+            printKept(result.inUse(), "that running services or imports use; restore with --prune --yes to delete:");
+            printKept(result.differing(), "whose current state would be lost; restore with --yes to replace:");
             JsonObject document = counts(snapshot);
             document.addProperty("rejected", result.failures());
-            document.addProperty("kept", result.kept().size());
+            document.addProperty("kept", result.kept().size() + result.inUse().size());
+            document.addProperty("differing", result.differing().size());
             json.printIfEnabled(environment, document);
             if (result.failures() > 0) {
                 environment.printStatus("restored the snapshot except for " + Plural.of(result.failures(), "change")
@@ -128,16 +164,20 @@ public final class SnapshotCommand {
                 environment.printHint("remove the causes that the warnings name, and restore again");
                 return ExitCode.USAGE;
             }
+            if (!result.differing().isEmpty()) {
+                environment.printStatus("restored the snapshot except for "
+                        + Plural.of(result.differing().size(), "differing item"));
+                return ExitCode.USAGE;
+            }
             environment.printStatus("restored " + snapshot.summary());
             return ExitCode.DONE;
         }
 
-        private void printKept(List<String> kept) {
+        private void printKept(List<String> kept, String explanation) {
             if (kept.isEmpty()) {
                 return;
             }
-            environment.printWarning("kept " + Plural.of(kept.size(), "item")
-                    + " that the snapshot lacks; restore with --prune to delete:");
+            environment.printWarning("kept " + Plural.of(kept.size(), "item") + " " + explanation);
             kept.stream().limit(KEPT_SHOWN_MAX).forEach(environment::printHint);
             if (kept.size() > KEPT_SHOWN_MAX) {
                 environment.printHint("and " + (kept.size() - KEPT_SHOWN_MAX) + " more");

@@ -49,8 +49,11 @@ final class SourceClient {
 
     private static final String CHECK_SOURCE = "; check the network, and the source's health";
 
-    /** @param filtered whether Consul says that its ACLs have removed results */
-    record Response(LenientJson document, boolean filtered) {}
+    /**
+     * @param filtered whether Consul says that its ACLs have removed results
+     * @param deniesByDefault whether Consul's ACLs hide whatever no policy allows
+     */
+    record Response(LenientJson document, boolean filtered, boolean deniesByDefault) {}
 
     private final Product kind;
     private final String base;
@@ -58,6 +61,7 @@ final class SourceClient {
             .header("Accept", "application/json")
             .header("Tagbahn-Caller", ClusterSource.CALLER);
     private final HttpClient http;
+    private final boolean hasCredentials;
     private final StopSignal stop;
     private final Progress progress;
     private final Consumer<String> warnings;
@@ -75,6 +79,7 @@ final class SourceClient {
         this.stop = stop;
         this.progress = progress;
         this.warnings = warnings;
+        this.hasCredentials = credentials.isPresent();
         URI uri = parse(url);
         String path = uri.getRawPath().replaceFirst(kind == Product.CONSUL ? "(/v1)?/*$" : "(/apps)?/*$", "");
         base = uri.getScheme() + "://" + uri.getHost() + (uri.getPort() < 0 ? "" : ":" + uri.getPort())
@@ -127,6 +132,10 @@ final class SourceClient {
         return kind;
     }
 
+    boolean hasCredentials() {
+        return hasCredentials;
+    }
+
     /** Returns the source's URL without credentials. */
     String base() {
         return base;
@@ -166,7 +175,10 @@ final class SourceClient {
         if (document.isAbsent()) {
             throw unexpected("answered GET " + path + " with an empty document");
         }
-        return new Response(document, hasHeader(response, "X-Consul-Results-Filtered-By-ACLs", "true"));
+        return new Response(
+                document,
+                hasHeader(response, "X-Consul-Results-Filtered-By-ACLs", "true"),
+                hasHeader(response, "X-Consul-Default-ACL-Policy", "deny"));
     }
 
     private static boolean hasHeader(HttpResponse<?> response, String name, String value) {

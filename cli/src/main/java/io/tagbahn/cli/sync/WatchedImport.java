@@ -5,9 +5,9 @@ import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.cli.sync.ImportCommand.Product;
-import io.tagbahn.client.ClientVariables;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.internal.config.ClientVariables;
 import io.tagbahn.importer.Change;
 import io.tagbahn.importer.LeasedImport;
 import io.tagbahn.importer.LeasedImport.Mode;
@@ -92,7 +92,7 @@ final class WatchedImport implements LeasedImport.Listener {
                 .map(config::withNamespace)
                 .orElse(config);
         config = options.sourceToken(environment).map(config::withToken).orElse(config);
-        return options.sourceTls().map(config::withTls).orElse(config);
+        return options.withSourceTls(config);
     }
 
     private void copy(Source source, RegistryClient registry) throws InterruptedException {

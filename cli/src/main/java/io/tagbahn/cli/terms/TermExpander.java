@@ -2,6 +2,7 @@
 package io.tagbahn.cli.terms;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Literal;
 import io.tagbahn.model.TagPattern;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,14 +30,6 @@ public final class TermExpander {
     /** The start of a statement whose subject is a prefixed name, such as {@code s:Book a s:Work}. */
     private static final Pattern PREFIXED_STATEMENT = Pattern.compile(
             "\\p{L}[\\p{L}\\p{N}._-]*+:(?!//)\\S++\\s++(a|<\\S++|[^\\s:]*+:\\S++)\\s++([<\"]|[^\\s:]*+:\\S|\\S++(\\s++\\.)?$)");
-
-    private static final Map<String, Pattern> BARE_LITERALS = Map.of(
-            "integer",
-            Pattern.compile("[+-]?\\d+"),
-            "decimal",
-            Pattern.compile("[+-]?\\d*\\.\\d+"),
-            "boolean",
-            Pattern.compile("true|false"));
 
     private final Map<String, String> prefixes = new TreeMap<>(WELL_KNOWN);
     private final Optional<String> base;
@@ -235,15 +228,8 @@ public final class TermExpander {
             if (word.equals("*") || (word.equals("a") && position == 1) || word.startsWith("_:") || isKept.test(word)) {
                 return word;
             }
-            return position == 2 ? bareLiteral(word).orElseGet(() -> prefixed(word, start)) : prefixed(word, start);
-        }
-
-        /** Reads an integer, a decimal or a boolean without quotes, as Turtle does. */
-        private static Optional<String> bareLiteral(String word) {
-            return BARE_LITERALS.entrySet().stream()
-                    .filter(type -> type.getValue().matcher(word).matches())
-                    .findFirst()
-                    .map(type -> "\"" + word + "\"^^<" + WELL_KNOWN.get("xsd") + type.getKey() + ">");
+            Optional<Literal> unquoted = position == 2 ? Literal.parseUnquoted(word) : Optional.empty();
+            return unquoted.map(Literal::ntriples).orElseGet(() -> prefixed(word, start));
         }
 
         private String bracketed() {

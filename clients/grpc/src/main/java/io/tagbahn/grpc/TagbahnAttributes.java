@@ -25,5 +25,7 @@ public final class TagbahnAttributes {
     static final Attributes.Key<List<List<EquivalentAddressGroup>>> BACKUPS =
             Attributes.Key.create("io.tagbahn.grpc.backups");
 
+    static final Attributes.Key<Refusals> REFUSALS = Attributes.Key.create("io.tagbahn.grpc.refusals");
+
     private TagbahnAttributes() {}
 }

@@ -7,13 +7,15 @@ import io.grpc.NameResolver;
 import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.grpc.SynchronizationContext;
-import io.tagbahn.client.Ranking;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.InstanceWatch;
+import io.tagbahn.client.internal.calls.RankingListener;
+import io.tagbahn.client.internal.hosts.Ranking;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegistryException;
 import java.net.InetSocketAddress;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -138,27 +140,29 @@ final class TagbahnNameResolver extends NameResolver {
         }
         loan = borrowed;
         try {
-            watch = borrowed.watch(target.hosts(), new InstanceWatch.RankingListener() {
-                private Ranking ranking = Ranking.NONE;
-
-                @Override
-                public void ranking(Ranking next) {
-                    ranking = next;
-                }
-
-                @Override
-                public void changed(List<Instance> instances) {
-                    Listing listing = new Listing(instances, ranking);
-                    context.execute(() -> received(listing));
-                }
-
-                @Override
-                public void failed(RegistryException why) {
-                    context.execute(() -> unresolved(why));
-                }
-            });
+            watch = borrowed.watch(target.hosts(), new Follower());
         } catch (RegistryException e) {
             publishResult(StatusOr.fromStatus(RegistryStatus.of(e, target)), null);
+        }
+    }
+
+    private final class Follower implements InstanceWatch.Listener, RankingListener {
+        private Ranking ranking = Ranking.NONE;
+
+        @Override
+        public void ranking(Ranking next) {
+            ranking = next;
+        }
+
+        @Override
+        public void changed(List<Instance> instances) {
+            Listing listing = new Listing(instances, ranking);
+            context.execute(() -> received(listing));
+        }
+
+        @Override
+        public void failed(RegistryException why) {
+            context.execute(() -> unresolved(why));
         }
     }
 
@@ -250,8 +254,21 @@ final class TagbahnNameResolver extends NameResolver {
                     config,
                     Attributes.newBuilder()
                             .set(TagbahnAttributes.BACKUPS, backups)
+                            .set(TagbahnAttributes.REFUSALS, refusals())
                             .build());
         }
+    }
+
+    private Refusals refusals() {
+        if (watch == null || listed == null) {
+            return Refusals.NONE;
+        }
+        Map<String, Instance> byId = new HashMap<>();
+        listed.ranking()
+                .backups()
+                .forEach(tier -> tier.forEach(each -> byId.put(each.id().toString(), each)));
+        listed.instances().forEach(each -> byId.put(each.id().toString(), each));
+        return new Refusals(watch.refusedHosts(), byId);
     }
 
     /** Reports an error on every refresh, so that it replaces the error from connecting to {@link #NOWHERE}. */

@@ -4,12 +4,12 @@ package io.tagbahn.grpc;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.Uri;
-import io.tagbahn.client.ClientVariables;
-import io.tagbahn.client.ClientVariables.Value;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.InstanceWatch;
+import io.tagbahn.client.internal.config.ClientVariables;
+import io.tagbahn.client.internal.config.ClientVariables.Value;
 import java.net.InetAddress;
 import java.net.URI;
 import java.util.Map;
@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Namespace, unless the target names one: {@code tagbahn.namespace} or {@code TAGBAHN_NAMESPACE}.
  *   <li>Token file: {@code tagbahn.token-file} or {@code TAGBAHN_TOKEN_FILE}.
  *   <li>TLS with a PEM file of trusted CAs: {@code tagbahn.tls-ca} or {@code TAGBAHN_TLS_CA}.
- *   <li>TLS with the JVM's trust store: {@code tagbahn.tls} or {@code TAGBAHN_TLS} set to {@code true}.
+ *   <li>TLS with the JVM's trust store: {@code tagbahn.tls} or {@code TAGBAHN_TLS} set to {@code true}. Without TLS, a token is
+ *       sent beyond loopback only if this is {@code false}.
  * </ul>
  *
  * <p>For other settings, register a provider with your own client:
@@ -80,14 +81,13 @@ public final class TagbahnNameResolverProvider extends NameResolverProvider {
     }
 
     static RegistryClientConfig config(String addresses, Map<String, String> environment) {
-        return new ClientVariables(name -> switch (name) {
-                    case ClientVariables.REGISTRY -> Optional.of(new Value("registries", addresses));
-                    // Unlike the command line, this library takes every other word for "false".
-                    case ClientVariables.TLS ->
-                        setting(name, environment).filter(value -> Boolean.parseBoolean(value.text()));
-                    default -> setting(name, environment);
-                })
-                .config();
+        return RegistryClientConfig.of(new ClientVariables(name -> switch (name) {
+            case ClientVariables.REGISTRY -> Optional.of(new Value("registries", addresses));
+            // Unlike the command line, this library ignores every other word.
+            case ClientVariables.TLS ->
+                setting(name, environment).filter(value -> value.text().matches("(?i)true|false"));
+            default -> setting(name, environment);
+        }));
     }
 
     private static Optional<Value> setting(String variable, Map<String, String> environment) {

@@ -3,7 +3,6 @@ package io.tagbahn.grpc;
 
 import io.grpc.NameResolver;
 import io.tagbahn.client.SemanticCopy;
-import io.tagbahn.client.Watches;
 import io.tagbahn.client.calls.InstanceWatch;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
@@ -33,7 +32,7 @@ public final class TagbahnSelection {
     private TagbahnSelection(SemanticCopy copy, HostQuery query) {
         this.copy = Objects.requireNonNull(copy, "copy");
         this.query = Objects.requireNonNull(query, "query");
-        Watches.requireRunnable(copy, query);
+        copy.engine().requireRunnable(query);
     }
 
     /**

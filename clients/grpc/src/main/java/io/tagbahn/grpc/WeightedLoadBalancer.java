@@ -7,6 +7,7 @@ import io.grpc.EquivalentAddressGroup;
 import io.grpc.LoadBalancer;
 import io.grpc.Status;
 import io.grpc.SynchronizationContext;
+import io.tagbahn.client.internal.hosts.RefusedHosts;
 import io.tagbahn.client.resilience.WeightedChoice;
 import io.tagbahn.model.Instance;
 import java.net.SocketAddress;
@@ -16,8 +17,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,9 +50,13 @@ final class WeightedLoadBalancer extends LoadBalancer {
     /** The longest pause between connection attempts. gRPC's own grows to two minutes, but the registry soon removes a dead host. */
     private static final long RECONNECT_MILLIS_MAX = 1_000;
 
+    private static final ConnectivityStateInfo DISPLACED = ConnectivityStateInfo.forTransientFailure(
+            Status.UNAVAILABLE.withDescription("another service has registered at the address of the instance"));
+
     private final Helper helper;
     private final Map<Set<SocketAddress>, Backend> backends = new LinkedHashMap<>();
     private final AtomicLong turn = new AtomicLong(ThreadLocalRandom.current().nextLong());
+    private Refusals refusals = Refusals.NONE;
     /** Whether calls go to the ready connections. A serving channel never waits for further ones. */
     private boolean serving;
 
@@ -64,7 +71,15 @@ final class WeightedLoadBalancer extends LoadBalancer {
         /** Replaced only while the backend has failed. */
         volatile Subchannel subchannel;
 
+        /** The instances at the address. */
+        final List<Instance> instances = new ArrayList<>();
+
+        /** Counts the reports of its subchannels, so that a late verdict of the registry can be ignored. */
+        long reports;
+
+        /** Replaces a failed subchannel, or verifies a connected one again. */
         SynchronizationContext.@Nullable ScheduledHandle reconnectTimer;
+
         ConnectivityStateInfo state = ConnectivityStateInfo.forNonError(ConnectivityState.CONNECTING);
         int weight;
         int tier;
@@ -82,6 +97,7 @@ final class WeightedLoadBalancer extends LoadBalancer {
         }
 
         void shutdown() {
+            reports++;
             cancelReconnect();
             subchannel.shutdown();
         }
@@ -100,7 +116,11 @@ final class WeightedLoadBalancer extends LoadBalancer {
         }
         Map<Set<SocketAddress>, Backend> previous = new LinkedHashMap<>(backends);
         backends.clear();
-        previous.values().forEach(backend -> backend.weight = 0);
+        previous.values().forEach(backend -> {
+            backend.weight = 0;
+            backend.instances.clear();
+        });
+        refusals = Objects.requireNonNullElse(resolved.getAttributes().get(TagbahnAttributes.REFUSALS), Refusals.NONE);
         List<List<EquivalentAddressGroup>> tiers = new ArrayList<>(List.of(resolved.getAddresses()));
         tiers.addAll(Objects.requireNonNullElse(resolved.getAttributes().get(TagbahnAttributes.BACKUPS), List.of()));
         for (int tier = 0; tier < tiers.size(); tier++) {
@@ -108,6 +128,9 @@ final class WeightedLoadBalancer extends LoadBalancer {
                 Backend backend = backends.computeIfAbsent(
                         Set.copyOf(group.getAddresses()),
                         key -> Objects.requireNonNullElseGet(previous.remove(key), () -> create(key, group)));
+                Optional.ofNullable(group.getAttributes().get(TagbahnAttributes.INSTANCE_ID))
+                        .map(refusals.instances()::get)
+                        .ifPresent(backend.instances::add);
                 if (backend.weight == 0 || backend.tier == tier) { // an address counts only in its best tier
                     backend.tier = tier;
                     backend.weight += Objects.requireNonNullElse(
@@ -136,13 +159,51 @@ final class WeightedLoadBalancer extends LoadBalancer {
         subchannel.start(state -> {
             if (backend.equals(backends.get(key)) && subchannel.equals(backend.subchannel)) {
                 backend.cancelReconnect();
+                backend.reports++;
                 if (state.getState() == ConnectivityState.TRANSIENT_FAILURE) {
+                    backend.instances.forEach(refusals.hosts()::refused);
                     long pause = ThreadLocalRandom.current().nextLong(RECONNECT_MILLIS_MAX / 2, RECONNECT_MILLIS_MAX);
                     backend.reconnectTimer = after(pause, () -> reconnect(key, backend));
                 }
-                changed(backend, state);
+                if (state.getState() == ConnectivityState.READY
+                        && backend.instances.stream().anyMatch(refusals.hosts()::follows)) {
+                    verify(backend);
+                } else {
+                    changed(backend, state);
+                }
             }
         });
+    }
+
+    /** Asks whether a connection that follows a refusal leads to another service. */
+    private void verify(Backend backend) {
+        long reports = backend.reports;
+        List<CompletableFuture<Boolean>> verdicts =
+                backend.instances.stream().map(refusals.hosts()::isDisplaced).toList();
+        var _ = CompletableFuture.allOf(verdicts.toArray(CompletableFuture<?>[]::new))
+                .thenRunAsync(
+                        () -> {
+                            if (backend.reports == reports) {
+                                verified(
+                                        backend,
+                                        !verdicts.isEmpty() && verdicts.stream().allMatch(CompletableFuture::join));
+                            }
+                        },
+                        helper.getSynchronizationContext());
+    }
+
+    private void verified(Backend backend, boolean isDisplaced) {
+        if (!isDisplaced) {
+            backend.instances.forEach(refusals.hosts()::answered);
+        }
+        if (backend.instances.stream().anyMatch(refusals.hosts()::follows)) {
+            backend.reconnectTimer = after(RefusedHosts.RECHECK.toMillis(), () -> verify(backend));
+        }
+        ConnectivityStateInfo state =
+                isDisplaced ? DISPLACED : ConnectivityStateInfo.forNonError(ConnectivityState.READY);
+        if (!state.equals(backend.state)) {
+            changed(backend, state);
+        }
     }
 
     /** Replaces a failed subchannel, because a policy has no way to reset its backoff. */

@@ -12,11 +12,16 @@ import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.TlsConfig;
 import io.tagbahn.model.NewToken;
 import io.tagbahn.testing.GuardedRegistry;
 import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -168,5 +173,27 @@ class AccessTest {
 
         assertThat(TagbahnNameResolverProvider.config(registry.address(), environment))
                 .isEqualTo(RegistryClientConfig.defaults().withRegistries(registry.address()));
+    }
+
+    @Test
+    void tokenIsSentUnencryptedBeyondLoopbackOnlyIfTlsIsExplicitlyOff(@TempDir Path folder) throws IOException {
+        System.clearProperty("tagbahn.tls-ca");
+        System.setProperty(
+                "tagbahn.token-file",
+                Files.writeString(folder.resolve("token"), "secret").toString());
+        InetAddress external = NetworkInterface.networkInterfaces()
+                .flatMap(NetworkInterface::inetAddresses)
+                .filter(address -> address instanceof Inet4Address && !address.isLoopbackAddress())
+                .findFirst()
+                .orElseThrow();
+        try (ServerSocket silent = new ServerSocket(0, 50, external)) {
+            String address = external.getHostAddress() + ":" + silent.getLocalPort();
+            Map.of("none", "could read the token", "false", "timed out").forEach((tls, failure) -> {
+                try (RegistryClient client = RegistryClient.connect(
+                        TagbahnNameResolverProvider.config(address, Map.of("TAGBAHN_TLS", tls)))) {
+                    assertThatThrownBy(client::members).hasMessageContaining(failure);
+                }
+            });
+        }
     }
 }

@@ -23,9 +23,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,7 +46,7 @@ class ChannelFailoverTest {
 
     @BeforeEach
     void start(@TempDir Path folder) {
-        cluster = RegistryCluster.start(folder, 1);
+        cluster = RegistryCluster.start(folder, 1, Map.of("lease.min", "10m", "lease.default", "10m"));
         registry = TestClients.connect(cluster.addresses());
         best = serve("best", bestPort);
         TestProviders.register(registry, "acme", "1", bestPort);
@@ -90,11 +92,34 @@ class ChannelFailoverTest {
         assertThat(answers(channel, 20)).containsOnly("best");
 
         best.shutdownNow().awaitTermination();
-        var unused = catchThrowable(() -> WhoService.ask(channel)); // it may still take the old connection
+        var _ = catchThrowable(() -> WhoService.ask(channel)); // it may still take the old connection
         assertThat(answers(channel, 20)).containsOnly("backup");
 
         best = serve("best", bestPort);
         await().until(() -> !answers(channel, 20).contains("backup"));
+    }
+
+    @Test
+    void anotherServiceAtTheAddressOfACrashedProviderGetsNoCalls() throws InterruptedException {
+        ManagedChannel channel = toCheapest("tagbahn_weighted");
+        best.shutdownNow().awaitTermination();
+        await().ignoreExceptions()
+                .during(Duration.ofMillis(500))
+                .until(() -> WhoService.ask(channel).equals("backup"));
+
+        registry.register("refunds", "127.0.0.1:" + bestPort);
+        Server refunds = serve("refunds", bestPort);
+        List<String> answers = new ArrayList<>();
+        await().pollInterval(Duration.ofMillis(100))
+                .until(() -> answers.add(WhoService.ask(channel)) && answers.size() == 25);
+        assertThat(answers).containsOnly("backup");
+
+        refunds.shutdownNow().awaitTermination();
+        best = serve("best", bestPort);
+        try (RegistryClient restarted = TestClients.connect(cluster.addresses())) {
+            TestProviders.register(restarted, "acme", "1", bestPort);
+            await().until(() -> WhoService.ask(channel).equals("best"));
+        }
     }
 
     @Test

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.junit;
 
-import io.tagbahn.client.ClientState;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.AdminState.OverriddenStatus;
@@ -29,7 +28,7 @@ record Baseline(
 
     static Baseline of(RegistryClient client) {
         return new Baseline(
-                ClientState.registrations(client),
+                client.registrations(),
                 ifPossible(() -> client.backup().persistentRegistrations().stream()
                         .map(request -> request.instance().id())
                         .toList()),
@@ -57,7 +56,7 @@ record Baseline(
         added(overridden, now.overridden).forEach(id -> client.setStatus(id, InstanceStatus.UP));
         added(weighted, now.weighted).forEach(id -> client.setWeight(id, OptionalInt.empty(), Optional.empty()));
         added(persistent, now.persistent).forEach(client::deregister);
-        ClientState.clearCache(client);
+        client.engine().clearCache();
     }
 
     private static <T> List<T> added(List<T> before, List<T> after) {

@@ -1,17 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
-import io.tagbahn.client.Ranking;
 import io.tagbahn.client.calls.BreakerConfig;
 import io.tagbahn.client.calls.FailureKind;
-import io.tagbahn.client.calls.HttpRules;
-import io.tagbahn.client.calls.ProbeSchedule;
-import io.tagbahn.client.calls.ProbeSchedule.Prospect;
+import io.tagbahn.client.internal.calls.HttpRules;
+import io.tagbahn.client.internal.calls.ProbeSchedule;
+import io.tagbahn.client.internal.calls.ProbeSchedule.Prospect;
+import io.tagbahn.client.internal.hosts.Ranking;
+import io.tagbahn.client.internal.hosts.RefusedHosts;
+import io.tagbahn.client.internal.hosts.UriHosts;
 import io.tagbahn.model.Instance;
 import io.tagbahn.text.Causes;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +26,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.CompletionContext;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerLifecycle;
@@ -32,12 +38,17 @@ import org.springframework.http.HttpStatusCode;
 import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.util.ClassUtils;
 import org.springframework.web.servlet.function.ServerResponse;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * Keeps the requests of one service away from hosts that are unreachable. Under a selection with a {@code LIMIT}, it also passes over the
  * hosts whose breakers are open, and moves on to the backups. It learns of failures from Spring's load balancer. Thread-safe.
  */
 final class BackupFailover implements LoadBalancerLifecycle<Object, Object, ServiceInstance> {
+
+    private static final Logger log = LoggerFactory.getLogger(BackupFailover.class);
 
     /** Beyond this number, the outcomes of the requests in flight are ignored, because a custom client may never report them. */
     private static final int IN_FLIGHT_MAX = 10_000;
@@ -50,7 +61,7 @@ final class BackupFailover implements LoadBalancerLifecycle<Object, Object, Serv
     /** Identifies a host even if a gateway has wrapped its instance. */
     private record Address(String host, int port) {
         Address(ServiceInstance instance) {
-            this(instance.getHost(), instance.getPort());
+            this(TagbahnServiceInstance.registeredHost(instance), instance.getPort());
         }
     }
 
@@ -62,6 +73,7 @@ final class BackupFailover implements LoadBalancerLifecycle<Object, Object, Serv
 
     private final String serviceId;
     private final Supplier<Ranking> rankings;
+    private final RefusedHosts refused;
     private final LongSupplier nanos;
     private final ProbeSchedule probes;
     /** Keyed by identity, because Spring's requests can be equal, and can change. */
@@ -71,7 +83,8 @@ final class BackupFailover implements LoadBalancerLifecycle<Object, Object, Serv
     private volatile long checkedNanos;
     private volatile Hosts hosts = new Hosts(List.of(), Ranking.NONE, List.of(), Map.of());
 
-    BackupFailover(String serviceId, Supplier<Ranking> rankings, LongSupplier nanos) {
+    BackupFailover(String serviceId, Supplier<Ranking> rankings, RefusedHosts refused, LongSupplier nanos) {
+        this.refused = refused;
         this.serviceId = serviceId;
         this.rankings = rankings;
         this.nanos = nanos;
@@ -79,10 +92,73 @@ final class BackupFailover implements LoadBalancerLifecycle<Object, Object, Serv
         this.probes = new ProbeSchedule(BreakerConfig.defaults(), nanos);
     }
 
+    /** Returns the {@link #candidates} in a form that Spring can call, passing over those whose address another service has taken. */
+    Mono<List<ServiceInstance>> callable(List<ServiceInstance> selected) {
+        return callable(selected, Set.of());
+    }
+
+    private Mono<List<ServiceInstance>> callable(List<ServiceInstance> selected, Set<ServiceInstance> excluded) {
+        List<ServiceInstance> candidates = candidates(selected, excluded);
+        if (candidates.stream()
+                .map(BackupFailover::instanceOf)
+                .allMatch(host -> UriHosts.accepts(host.address()) && !refused.follows(host))) {
+            return Mono.just(candidates);
+        }
+        return Flux.fromIterable(candidates)
+                .flatMapSequential(this::prepare)
+                .collectList()
+                .flatMap(prepared -> {
+                    if (!prepared.isEmpty()) {
+                        return Mono.just(prepared);
+                    }
+                    Set<ServiceInstance> more = new HashSet<>(excluded);
+                    more.addAll(candidates);
+                    return callable(selected, more);
+                });
+    }
+
+    private static Instance instanceOf(ServiceInstance candidate) {
+        return ((TagbahnServiceInstance) candidate).instance();
+    }
+
+    /** Is empty if the host must not be called, or cannot be. */
+    private Mono<ServiceInstance> prepare(ServiceInstance candidate) {
+        Instance host = instanceOf(candidate);
+        Mono<ServiceInstance> usable = UriHosts.accepts(host.address())
+                ? Mono.just(candidate)
+                : Mono.fromCallable(() -> resolve((TagbahnServiceInstance) candidate))
+                        .subscribeOn(Schedulers.boundedElastic());
+        return Monos.of(() -> refused.isDisplaced(host)).flatMap(isDisplaced -> {
+            if (isDisplaced) {
+                healthOf(candidate).ifPresent(HostHealth::markUnreachable);
+            } else if (healthOf(candidate).filter(HostHealth::isReachable).isPresent()) {
+                refused.answered(
+                        host); // the balancer may never choose it, and every request would wait for the registry
+            }
+            return isDisplaced ? Mono.empty() : usable;
+        });
+    }
+
+    private Optional<HostHealth> healthOf(ServiceInstance candidate) {
+        return Optional.ofNullable(hosts.byAddress().get(new Address(candidate)))
+                .map(Host::health);
+    }
+
+    private @Nullable ServiceInstance resolve(TagbahnServiceInstance candidate) {
+        try {
+            return candidate.at(UriHosts.usable(candidate.instance().address(), candidate.isSecure()));
+        } catch (UnknownHostException e) {
+            if (healthOf(candidate).map(HostHealth::markUnreachable).orElse(true)) {
+                log.warn("cannot call {}: {}", candidate.getInstanceId(), e.toString());
+            }
+            return null;
+        }
+    }
+
     /** Returns the hosts among which Spring may choose for the next request. Failing hosts are better than none. */
-    List<ServiceInstance> candidates(List<ServiceInstance> selected) {
+    List<ServiceInstance> candidates(List<ServiceInstance> selected, Set<ServiceInstance> excluded) {
         checkOverdue();
-        List<List<Host>> tiers = tiersOf(selected, rankings.get());
+        List<List<Host>> tiers = without(excluded, tiersOf(selected, rankings.get()));
         for (int priority = 0; priority < tiers.size(); priority++) {
             List<Host> tier = tiers.get(priority);
             List<ServiceInstance> usable =
@@ -100,7 +176,19 @@ final class BackupFailover implements LoadBalancerLifecycle<Object, Object, Serv
                 .map(tier -> matching(tier, HostHealth::isReachable))
                 .filter(reachable -> !reachable.isEmpty())
                 .findFirst()
-                .orElse(selected);
+                .orElseGet(() -> selected.stream()
+                        .filter(host -> !excluded.contains(host))
+                        .toList());
+    }
+
+    private static List<List<Host>> without(Set<ServiceInstance> excluded, List<List<Host>> tiers) {
+        return excluded.isEmpty()
+                ? tiers
+                : tiers.stream()
+                        .map(tier -> tier.stream()
+                                .filter(host -> !excluded.contains(host.instance()))
+                                .toList())
+                        .toList();
     }
 
     private void checkOverdue() {
@@ -162,7 +250,7 @@ final class BackupFailover implements LoadBalancerLifecycle<Object, Object, Serv
         Address address = new Address(instance);
         Host known = byAddress.getOrDefault(address, hosts.byAddress().get(address));
         HostHealth health =
-                known == null ? new HostHealth(instance.instance().address(), nanos, probes) : known.health();
+                known == null ? new HostHealth(instance.instance().address(), refused, nanos, probes) : known.health();
         Host host = new Host(instance, ranking.providerOf(instance.instance()), health);
         byAddress.putIfAbsent(address, host);
         return host;
@@ -178,8 +266,11 @@ final class BackupFailover implements LoadBalancerLifecycle<Object, Object, Serv
         if (host == null) {
             return;
         }
-        HostHealth.Attempt attempt =
-                host.health().start(host.provider(), !known.ranking().equals(Ranking.NONE));
+        HostHealth.Attempt attempt = host.health()
+                .start(
+                        instanceOf(host.instance()),
+                        host.provider(),
+                        known.ranking().hasLimit());
         synchronized (inFlight) {
             if (inFlight.size() >= IN_FLIGHT_MAX) {
                 inFlight.clear();

@@ -30,6 +30,6 @@ final class Cancellation {
     }
 
     void thenRun(Runnable action) {
-        var unused = signalled.thenRun(action);
+        var _ = signalled.thenRun(action);
     }
 }

@@ -43,12 +43,12 @@ final class ConceptProbe {
     }
 
     private void ask() {
-        registry.schedule(timeout, () -> firstResponse.complete(null));
+        registry.engine().after(timeout, () -> firstResponse.complete(null));
         registry.ontologies().conceptsAsync(ConceptQuery.named(id)).whenComplete((page, error) -> {
             found = error == null;
             firstResponse.complete(null);
             if (error != null) {
-                registry.schedule(isRefusal(error) ? interval : RETRY_PAUSE, () -> due.set(true));
+                registry.engine().after(isRefusal(error) ? interval : RETRY_PAUSE, () -> due.set(true));
             }
         });
     }

@@ -2,10 +2,12 @@
 package io.tagbahn.spring;
 
 import io.tagbahn.client.calls.FailureKind;
-import io.tagbahn.client.calls.HostBreaker;
-import io.tagbahn.client.calls.ProbeSchedule;
-import io.tagbahn.client.calls.ProbeSchedule.Prospect;
+import io.tagbahn.client.internal.calls.HostBreaker;
+import io.tagbahn.client.internal.calls.ProbeSchedule;
+import io.tagbahn.client.internal.calls.ProbeSchedule.Prospect;
+import io.tagbahn.client.internal.hosts.RefusedHosts;
 import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -34,6 +36,7 @@ final class HostHealth {
     private static final Duration OVERDUE_AFTER = Duration.ofSeconds(30);
 
     private final HostPort address;
+    private final RefusedHosts refused;
     private final LongSupplier nanos;
     private final ProbeSchedule probes;
 
@@ -50,7 +53,8 @@ final class HostHealth {
     /** The probe that the host's next request stands for. */
     private Optional<ProbeSchedule.Probe> reserved = Optional.empty();
 
-    HostHealth(HostPort address, LongSupplier nanos, ProbeSchedule probes) {
+    HostHealth(HostPort address, RefusedHosts refused, LongSupplier nanos, ProbeSchedule probes) {
+        this.refused = refused;
         this.address = address;
         this.nanos = nanos;
         this.probes = probes;
@@ -128,8 +132,8 @@ final class HostHealth {
      *
      * @param usesBreaker whether other failures than those to connect count against the host
      */
-    synchronized Attempt start(String provider, boolean usesBreaker) {
-        Attempt attempt = new Attempt(provider, usesBreaker, reserved);
+    synchronized Attempt start(Instance instance, String provider, boolean usesBreaker) {
+        Attempt attempt = new Attempt(instance, provider, usesBreaker, reserved);
         reserved = Optional.empty();
         return attempt;
     }
@@ -138,12 +142,15 @@ final class HostHealth {
     final class Attempt {
         private final long startNanos = nanos.getAsLong();
         private final HostBreaker.Call call = breaker.start();
+        private final Instance instance;
         private final String provider;
         private final boolean usesBreaker;
         private final Optional<ProbeSchedule.Probe> probe;
         private volatile boolean isOverdue;
 
-        private Attempt(String provider, boolean usesBreaker, Optional<ProbeSchedule.Probe> scheduled) {
+        private Attempt(
+                Instance instance, String provider, boolean usesBreaker, Optional<ProbeSchedule.Probe> scheduled) {
+            this.instance = instance;
             this.provider = provider;
             this.usesBreaker = usesBreaker;
             this.probe = scheduled.or(() -> call.isProbe()
@@ -166,6 +173,11 @@ final class HostHealth {
             if (usesBreaker && (!isOverdue || outcome == FailureKind.ANSWERED)) {
                 call.ended(outcome);
             }
+            if (outcome == FailureKind.NOT_SENT) {
+                refused.refused(instance);
+            } else if (outcome == FailureKind.ANSWERED) {
+                refused.answered(instance);
+            }
             recordReachability(outcome, startNanos);
             if (probe.isPresent() && outcome == FailureKind.ANSWERED) {
                 probes.succeeded(provider);
@@ -175,10 +187,17 @@ final class HostHealth {
         }
     }
 
+    /** Returns whether the host had counted as reachable. */
+    synchronized boolean markUnreachable() {
+        boolean wasReachable = !isUnreachable;
+        unreachableSinceNanos = nanos.getAsLong();
+        isUnreachable = true;
+        return wasReachable;
+    }
+
     private synchronized void recordReachability(FailureKind outcome, long startNanos) {
         if (outcome == FailureKind.NOT_SENT) {
-            unreachableSinceNanos = nanos.getAsLong();
-            isUnreachable = true;
+            markUnreachable();
         } else if (outcome == FailureKind.ANSWERED && startNanos - unreachableSinceNanos > 0) {
             isUnreachable = false;
         }

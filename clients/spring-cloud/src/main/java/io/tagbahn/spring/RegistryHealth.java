@@ -55,10 +55,11 @@ final class RegistryHealth implements AutoCloseable {
         registry.statusAsync().whenComplete((node, error) -> {
             connection = error == null ? new Report("UP", Map.of("node", node.id())) : unknown(Causes.reason(error));
             // Jitter, so that applications that have started together drift apart.
-            registry.schedule(
-                    interval.multipliedBy(ThreadLocalRandom.current().nextInt(80, 101))
-                            .dividedBy(100),
-                    this::probe);
+            registry.engine()
+                    .after(
+                            interval.multipliedBy(ThreadLocalRandom.current().nextInt(80, 101))
+                                    .dividedBy(100),
+                            this::probe);
         });
     }
 

@@ -3,8 +3,8 @@ package io.tagbahn.spring;
 
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
-import io.tagbahn.client.calls.DeclaredSelection;
 import io.tagbahn.client.calls.InstanceWatch;
+import io.tagbahn.client.internal.calls.DeclaredSelection;
 import io.tagbahn.model.InvalidArgument;
 import java.util.HashMap;
 import java.util.Map;

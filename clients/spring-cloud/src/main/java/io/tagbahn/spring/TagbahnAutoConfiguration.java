@@ -11,16 +11,20 @@ import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.TlsConfig;
 import io.tagbahn.client.TokenSource;
 import io.tagbahn.client.TraceSource;
+import io.tagbahn.model.Secrets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.endpoint.SanitizableData;
+import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -36,13 +40,32 @@ public class TagbahnAutoConfiguration {
     @ConditionalOnMissingBean
     RegistryClient tagbahnRegistryClient(
             TagbahnProperties properties, Environment environment, ObjectProvider<TraceSource> trace) {
-        return RegistryClient.connect(config(properties, environment.getProperty("spring.application.name"))
-                .withTrace(trace.getIfAvailable(() -> TraceSource.NONE)));
+        RegistryClientConfig config = config(properties, environment.getProperty("spring.application.name"))
+                .withTrace(trace.getIfAvailable(() -> TraceSource.NONE));
+        // The bound properties do not tell "false" from the default.
+        boolean isTlsOff = !properties.tls().wanted()
+                && Binder.get(environment)
+                        .bind("tagbahn.tls.enabled", Boolean.class)
+                        .isBound();
+        return RegistryClient.connect(isTlsOff ? config.withTls(false) : config);
     }
 
     @Bean
     static ConfigurationPropertiesBindHandlerAdvisor tagbahnPlainDecimals() {
         return PlainDecimals::new;
+    }
+
+    /** Hides tokens from the endpoints env and configprops, even if they are configured to show values. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(SanitizingFunction.class)
+    static class Sanitized {
+        @Bean
+        SanitizingFunction tagbahnTokenSanitizer() {
+            return data -> {
+                String text = String.valueOf(data.getValue());
+                return Secrets.redact(text).equals(text) ? data : data.withValue(SanitizableData.SANITIZED_VALUE);
+            };
+        }
     }
 
     /** Propagates traces to the registry if Micrometer Tracing is present. */

@@ -43,7 +43,8 @@ public class TagbahnDiscoveryAutoConfiguration {
     WatchedServices tagbahnWatchedServices(
             RegistryClient registry, TagbahnProperties properties, ApplicationContext context) {
         Selections.rejectUnknownKeys(context.getEnvironment());
-        return new WatchedServices(registry, properties.discovery(), context, registry.ticker());
+        return new WatchedServices(
+                registry, properties.discovery(), context, registry.engine().nanos());
     }
 
     @Bean

@@ -113,7 +113,8 @@ class TagbahnLoadBalancerConfiguration {
     @Conditional(DefaultOrZonePreference.class)
     BackupFailover tagbahnBackupFailover(Environment environment, WatchedServices services) {
         String serviceId = Objects.requireNonNull(LoadBalancerClientFactory.getName(environment));
-        return new BackupFailover(serviceId, () -> services.ranking(serviceId), services.nanos());
+        return new BackupFailover(
+                serviceId, () -> services.ranking(serviceId), services.refusedHosts(), services.nanos());
     }
 
     @Bean
@@ -130,7 +131,7 @@ class TagbahnLoadBalancerConfiguration {
         Mono<List<ServiceInstance>> before = others(context, serviceId + " before Tagbahn", other -> other < order);
         Mono<List<ServiceInstance>> after = others(context, serviceId + " after Tagbahn", other -> other >= order);
         Mono<List<ServiceInstance>> registered = Monos.of(() -> services.instancesAsync(serviceId))
-                .map(failover::candidates)
+                .flatMap(failover::callable)
                 .filter(list -> !list.isEmpty())
                 .flatMap(list -> services.isFallback(serviceId, list) ? after.defaultIfEmpty(list) : Mono.just(list));
         Flux<List<ServiceInstance>> instances = before.switchIfEmpty(registered)

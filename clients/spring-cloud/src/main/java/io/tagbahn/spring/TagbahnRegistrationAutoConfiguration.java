@@ -71,7 +71,8 @@ public class TagbahnRegistrationAutoConfiguration {
                             || environment.containsProperty("server.ssl.certificate"));
             Supplier<String> ownHost = () -> {
                 String listening = environment.getProperty("server.address");
-                return listening == null || listening.equals("0.0.0.0") || listening.equals("::")
+                // Spring accepts every spelling of a wildcard, such as 0 and [::].
+                return listening == null || listening.strip().matches("[0.:\\[\\]]*")
                         ? addresses.findFirstNonLoopbackHostInfo().getIpAddress()
                         : listening;
             };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
+import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import java.net.URI;
 import java.util.HashMap;
@@ -26,6 +27,9 @@ public record TagbahnServiceInstance(String serviceId, Instance instance, Map<St
 
     static final int HTTPS = 443;
 
+    /** The metadata key of a host name that an IP address has replaced. */
+    private static final String REGISTERED_HOST = "tagbahn.registered-host";
+
     public TagbahnServiceInstance {
         metadata = Map.copyOf(metadata);
     }
@@ -41,6 +45,27 @@ public record TagbahnServiceInstance(String serviceId, Instance instance, Map<St
             metadata.put("weight", String.valueOf(instance.weight()));
         }
         return new TagbahnServiceInstance(serviceId, instance, metadata);
+    }
+
+    /** Returns this instance with the IP address to which its host name resolves. */
+    TagbahnServiceInstance at(HostPort resolved) {
+        Map<String, String> named = new HashMap<>(metadata);
+        named.put(REGISTERED_HOST, getHost());
+        Instance moved = Instance.of(instance.serviceName(), resolved)
+                .withId(instance.id())
+                .withNamespace(instance.namespace())
+                .withNamedPorts(instance.namedPorts())
+                .withLocality(instance.locality())
+                .withWeight(instance.weight())
+                .withMetadata(instance.metadata());
+        return new TagbahnServiceInstance(serviceId, moved, named);
+    }
+
+    /** Returns the host with which an instance has registered, even if it is wrapped or {@linkplain #at resolved}. */
+    static String registeredHost(ServiceInstance instance) {
+        Map<String, String> metadata = instance.getMetadata();
+        String name = metadata == null ? null : metadata.get(REGISTERED_HOST);
+        return name == null ? instance.getHost() : name;
     }
 
     @Override

@@ -205,7 +205,8 @@ public final class TagbahnServiceRegistry implements ServiceRegistry {
     private static InstanceStatus status(String requested) {
         String name = requested.strip().toUpperCase(Locale.ROOT).replace('-', '_');
         return switch (name) {
-            case "UP" -> InstanceStatus.UP;
+            // Scripts for Eureka end an override with CANCEL_OVERRIDE.
+            case "UP", "CANCEL_OVERRIDE" -> InstanceStatus.UP;
             case "DRAINING" -> InstanceStatus.DRAINING;
             case "OUT_OF_SERVICE", "DOWN", "STARTING", "UNKNOWN" -> InstanceStatus.OUT_OF_SERVICE;
             default -> throw new InvalidStatus(requested);

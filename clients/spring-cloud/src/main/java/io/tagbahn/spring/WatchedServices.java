@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
-import io.tagbahn.client.Demand;
-import io.tagbahn.client.Ranking;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.InstanceWatch;
+import io.tagbahn.client.internal.hosts.Ranking;
+import io.tagbahn.client.internal.hosts.RefusedHosts;
+import io.tagbahn.client.internal.runtime.Demand;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
@@ -75,7 +76,7 @@ public final class WatchedServices implements AutoCloseable {
      * @throws RegistryException {@code InvalidArgument} if a meaning or a selection is invalid
      */
     public WatchedServices(RegistryClient registry, TagbahnProperties.Discovery config) {
-        this(registry, config, new DefaultResourceLoader(), registry.ticker());
+        this(registry, config, new DefaultResourceLoader(), registry.engine().nanos());
     }
 
     WatchedServices(
@@ -113,7 +114,7 @@ public final class WatchedServices implements AutoCloseable {
     }
 
     private BiFunction<Demand, InstanceWatch.Listener, InstanceWatch> watcherOf(CallTarget target) {
-        return (demand, listener) -> InstanceWatch.of(demand.viewOf(registry), target, listener);
+        return (demand, listener) -> InstanceWatch.of(registry.withDemand(demand), target, listener);
     }
 
     private boolean isAlias(String serviceId) {
@@ -124,6 +125,10 @@ public final class WatchedServices implements AutoCloseable {
     Ranking ranking(String serviceId) {
         Service selection = selected.get(serviceId);
         return selection == null ? Ranking.NONE : selection.watch.ranking();
+    }
+
+    RefusedHosts refusedHosts() {
+        return registry.engine().refusedHosts();
     }
 
     LongSupplier nanos() {
@@ -190,6 +195,7 @@ public final class WatchedServices implements AutoCloseable {
             return watch.instances().map(this::asSpring);
         }
 
+        @SuppressWarnings("ReferenceEquality") // compares identities
         List<ServiceInstance> asSpring(List<Instance> instances) {
             Seen before = seen;
             if (before.instances() == instances) {
@@ -402,8 +408,10 @@ public final class WatchedServices implements AutoCloseable {
         }
         CompletableFuture<List<ServiceInstance>> first = service.firstUpdate.thenApply(service::asSpring);
         // Not orTimeout, whose thread would keep the class loader of an undeployed application alive.
-        registry.schedule(
-                service.gaveUp ? Duration.ZERO : timeout, () -> first.completeExceptionally(new TimeoutException()));
+        registry.engine()
+                .after(
+                        service.gaveUp ? Duration.ZERO : timeout,
+                        () -> first.completeExceptionally(new TimeoutException()));
         return first.exceptionallyCompose(error -> {
             Optional<RegistryException> lastFailure = service.lastFailure;
             service.gaveUp = lastFailure.isPresent();

@@ -212,7 +212,7 @@ class AccessTest {
     /** Captures the client's watch log, one line per failure. Create it after the application, which resets logging. */
     private static final class FeedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
         private final Queue<ILoggingEvent> events = new ConcurrentLinkedQueue<>();
-        private final Logger logger = (Logger) LoggerFactory.getLogger("io.tagbahn.client.calls.RegistryFeed");
+        private final Logger logger = (Logger) LoggerFactory.getLogger("io.tagbahn.client.internal.calls.RegistryFeed");
 
         FeedLog() {
             start();

@@ -3,7 +3,8 @@ package io.tagbahn.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.client.Ranking;
+import io.tagbahn.client.internal.hosts.Ranking;
+import io.tagbahn.client.internal.hosts.RefusedHosts;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.ServiceName;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -40,7 +42,7 @@ class BackupFailoverTest {
             .<ServiceInstance>mapToObj(port -> TagbahnServiceInstance.of("pay", host("acme", port)))
             .toList();
     private final Ranking ranking = new Ranking(1, Map.of(), List.of(List.of(host("giro", BACKUP))));
-    private final BackupFailover failover = new BackupFailover("pay", () -> ranking, nanos::get);
+    private final BackupFailover failover = new BackupFailover("pay", () -> ranking, RefusedHosts.NONE, nanos::get);
 
     private static Instance host(String service, int port) {
         return Instance.of(new ServiceName(service), HostPort.parse("127.0.0.1:" + port));
@@ -51,7 +53,7 @@ class BackupFailoverTest {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             nanos.addAndGet(interval.toNanos());
-            List<ServiceInstance> candidates = failover.candidates(best);
+            List<ServiceInstance> candidates = failover.candidates(best, Set.of());
             DefaultResponse choice = new DefaultResponse(candidates.get(i % candidates.size()));
             int port = choice.getServer().getPort();
             Request<Object> request = new DefaultRequest<>();
@@ -93,13 +95,13 @@ class BackupFailoverTest {
         for (int i = 0; i < 15; i++) {
             failover.onStartRequest(
                     new DefaultRequest<>(),
-                    new DefaultResponse(failover.candidates(best).get(i % 3)));
+                    new DefaultResponse(failover.candidates(best, Set.of()).get(i % 3)));
         }
 
         nanos.set(Duration.ofSeconds(29).toNanos());
-        assertThat(failover.candidates(best)).isEqualTo(best);
+        assertThat(failover.candidates(best, Set.of())).isEqualTo(best);
         nanos.set(Duration.ofSeconds(30).toNanos());
-        assertThat(failover.candidates(best))
+        assertThat(failover.candidates(best, Set.of()))
                 .extracting(ServiceInstance::getPort)
                 .containsExactly(BACKUP);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.TestClients;
 import io.tagbahn.client.TestProviders;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -47,13 +49,17 @@ class BackupsTest {
     private static HttpServer best;
     private static RegistryCluster cluster;
     private static RegistryClient registry;
+    /** The client of the best provider after its restart. */
+    private static RegistryClient restarted;
+
     private static ConfigurableApplicationContext application;
     private static RestClient client;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException {
-        cluster = RegistryCluster.start(folder, 1);
+        cluster = RegistryCluster.start(folder, 1, Map.of("lease.min", "10m", "lease.default", "10m"));
         registry = TestClients.connect(cluster.addresses());
+        restarted = TestClients.connect(cluster.addresses());
         best = serve("best", BEST_PORT, () -> bestStatus);
         TestProviders.register(registry, "acme", "0.0005", BEST_PORT);
         TestProviders.register(registry, "giro", "2", serve("backup"));
@@ -78,6 +84,7 @@ class BackupsTest {
         application.close();
         servers.forEach(server -> server.stop(0));
         registry.close();
+        restarted.close();
         cluster.close();
     }
 
@@ -134,6 +141,25 @@ class BackupsTest {
                 .singleElement()
                 .matches(host -> host.getPort() == BEST_PORT);
         awaitRecovery();
+    }
+
+    @Test
+    void anotherServiceAtTheAddressOfACrashedProviderGetsNoRequests() throws IOException {
+        best.stop(0);
+        await().during(Duration.ofMillis(500)).until(() -> answer("cheapest").equals("backup"));
+
+        Registration registration = registry.register("refunds", "127.0.0.1:" + BEST_PORT);
+        HttpServer refunds = serve("refunds", BEST_PORT, () -> 200);
+        List<String> answers = new ArrayList<>();
+        await().pollInterval(Duration.ofMillis(100))
+                .until(() -> answers.add(answer("cheapest")) && answers.size() == 25);
+        refunds.stop(0);
+        best = serve("best", BEST_PORT, () -> bestStatus);
+        TestProviders.register(restarted, "acme", "0.0005", BEST_PORT);
+
+        assertThat(answers).containsOnly("backup");
+        awaitRecovery();
+        registration.deregister();
     }
 
     @ParameterizedTest

@@ -43,8 +43,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cloud.client.ServiceInstance;
@@ -145,6 +147,7 @@ class ConventionsTest {
         cluster.stop(0);
         settings = Files.writeString(folder.resolve("gateway.properties"), "tagbahn.registration.enabled=true");
         List<String> arguments = new ArrayList<>(List.of(
+                "--spring.main.sources=" + nettyServer(),
                 "--tagbahn.token=",
                 "--tagbahn.registration.service-name=gateway",
                 "--tagbahn.discovery.timeout=500ms",
@@ -169,6 +172,16 @@ class ConventionsTest {
         cluster.start(0);
         registry = open(TestClients.connect(cluster.addresses()));
         eventually(() -> assertThat(listed()).contains("gateway"));
+    }
+
+    /**
+     * Returns the factory of the server that a gateway runs on. Spring Boot would prefer Tomcat, which other tests need. But Reactor may
+     * interrupt the thread that writes the actuator's response, and Tomcat then drops the connection.
+     */
+    private static String nettyServer() {
+        return SpringBootVersion.getVersion().startsWith("3.")
+                ? "org.springframework.boot.web.embedded.netty.NettyReactiveWebServerFactory"
+                : "org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory";
     }
 
     /** Loads a concept, and registers the first server under a narrower one. */
@@ -395,15 +408,15 @@ class ConventionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"OUT_OF_SERVICE", "DOWN", "starting", "UNKNOWN"})
-    void actuatorTakesTheInstanceOutOfService(String status) {
+    @CsvSource({"OUT_OF_SERVICE, UP", "DOWN, CANCEL_OVERRIDE", "starting, UP", "UNKNOWN, UP"})
+    void actuatorTakesTheInstanceOutOfServiceAndBack(String status, String back) {
         eventually(() -> assertThat(instances("gateway")).hasSize(1));
 
         setStatus(status);
         assertThat(routed("actuator/serviceregistry")).contains("OUT_OF_SERVICE");
         eventually(() -> assertThat(instances("gateway")).isEmpty());
 
-        setStatus("UP");
+        setStatus(back);
         eventually(() -> assertThat(instances("gateway")).hasSize(1));
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.tagbahn.client.ClientState;
 import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.InstanceId;
@@ -86,7 +85,7 @@ class DescriptionPropertyTest {
                     .hasMessageContaining("upload it in an ontology");
             try (ConfigurableApplicationContext successor = Shop.consumer(cluster.addresses(), arguments)) {
                 RegistryClient refused = successor.getBean(RegistryClient.class);
-                await().until(() -> ClientState.registrations(refused).isEmpty());
+                await().until(() -> refused.registrations().isEmpty());
             }
             awaitRegistered(registry, first);
         }

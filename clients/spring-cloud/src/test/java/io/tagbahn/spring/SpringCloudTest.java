@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.tagbahn.client.Demand;
 import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.TestClients;
+import io.tagbahn.client.internal.runtime.Demand;
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.Instance;
@@ -449,7 +449,7 @@ class SpringCloudTest {
         List.of("cards", "wallet").forEach(service -> registry.register(service, "127.0.0.1:80"));
         try (WatchedServices services = new WatchedServices(
                 registry,
-                new TagbahnProperties.Discovery(0, PATIENCE, 10, Map.of(), PATIENCE),
+                new TagbahnProperties.Discovery(0, PATIENCE, 10, Map.of(), PATIENCE, Map.of()),
                 new DefaultResourceLoader(),
                 nanos::get)) {
             ReactiveDiscoveryClient client = new ReactiveCompositeDiscoveryClient(

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.example.payments;
 
+import static java.net.URLEncoder.encode;
 import static java.net.http.HttpRequest.BodyPublishers.noBody;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
 import io.tagbahn.client.RegistryClient;
@@ -23,7 +25,7 @@ import java.time.Duration;
 /** Answers {@code POST /pay/CURRENCY} by calling the cheapest provider of that currency. It knows no provider by name. */
 public final class Checkout implements AutoCloseable {
 
-    private static final String SHOP = "https://shop.example/ns#";
+    static final String SHOP = "https://shop.example/ns#";
     private static final int PAYMENT_SECONDS_MAX = 10;
 
     private final Duration timeout;
@@ -43,14 +45,24 @@ public final class Checkout implements AutoCloseable {
     /** Returns the provider's response. A request moves to the next provider only if the cheaper one has certainly not executed it. */
     HttpResponse<String> pay(String currency) {
         SparqlSelector selector = cheapest.with("currency", new Iri(SHOP + currency));
-        URI uri = URI.create("http://payments/charge/" + currency);
+        return charge(selector, currency);
+    }
+
+    /** Pays one provider, such as the one that a customer has chosen among the {@link Offers}. No other takes its place. */
+    HttpResponse<String> book(String provider, String currency) {
+        SparqlSelector selector = cheapest.with("currency", new Iri(SHOP + currency));
+        return charge(selector.with("provider", new Iri(provider)), currency);
+    }
+
+    private HttpResponse<String> charge(SparqlSelector selector, String currency) {
+        URI uri = URI.create("http://payments/charge?currency=" + encode(currency, UTF_8));
         var charge = HttpRequest.newBuilder(uri).timeout(timeout).POST(noBody()).build();
         return payments.send(selector, charge, BodyHandlers.ofString());
     }
 
-    private Http.Response handle(String currency) {
+    private Http.Response handle(URI request) {
         try {
-            HttpResponse<String> receipt = pay(currency);
+            HttpResponse<String> receipt = pay(request.getRawPath().substring("/pay/".length()));
             return new Http.Response(receipt.statusCode(), receipt.body());
         } catch (InvalidArgument e) {
             return new Http.Response(400, e.reason());

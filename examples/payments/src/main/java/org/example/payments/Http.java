@@ -9,11 +9,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
@@ -30,15 +29,14 @@ final class Http {
 
     private Http() {}
 
-    /** Serves POST requests below a path, and passes the rest of the path to the handler. Port 0 takes a free port. */
-    static HttpServer serve(int port, String path, Function<String, Response> handler) throws IOException {
+    /** Serves POST requests below a path, and passes each request's URI to the handler. Port 0 takes a free port. */
+    static HttpServer serve(int port, String path, Function<URI, Response> handler) throws IOException {
         // Without this, Nagle's algorithm delays each response on a kept connection.
         System.setProperty("sun.net.httpserver.nodelay", "true");
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getAllByName(HOST)[0], port), 0);
         server.createContext(path, exchange -> {
-            String rest = exchange.getRequestURI().getRawPath().substring(path.length());
             boolean isPost = exchange.getRequestMethod().equals("POST");
-            respond(exchange, isPost ? handler.apply(rest) : new Response(405, "use POST"));
+            respond(exchange, isPost ? handler.apply(exchange.getRequestURI()) : new Response(405, "use POST"));
         });
         server.setExecutor(HANDLERS);
         server.start();
@@ -63,13 +61,12 @@ final class Http {
         return new HostPort(Host.parse(HOST), server.getAddress().getPort());
     }
 
-    /** Does the same as {@code curl -X POST URL}, so that the script {@code run} needs only a JDK. */
-    public static void main(String[] args) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(args[0]))
-                .POST(HttpRequest.BodyPublishers.noBody())
-                .timeout(Duration.ofMinutes(1))
-                .build();
-        HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
-        System.out.println(response.body());
+    /** Returns a parameter of a URI's query, or an empty text. */
+    static String parameter(URI uri, String name) {
+        return Arrays.stream(Objects.toString(uri.getRawQuery(), "").split("&"))
+                .filter(each -> each.startsWith(name + "="))
+                .map(each -> URLDecoder.decode(each.substring(name.length() + 1), StandardCharsets.UTF_8))
+                .findFirst()
+                .orElse("");
     }
 }

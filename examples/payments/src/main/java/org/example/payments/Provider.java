@@ -11,14 +11,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** A payment provider. It registers its description, and answers {@code POST /charge/CURRENCY} with a receipt. */
+/** A payment provider. It registers its description, and answers {@code POST /charge?currency=CURRENCY} with a receipt. */
 public final class Provider {
 
     private final HttpServer server;
 
     /** Starts the provider. The registry client renews its lease, and deregisters it when the client closes. */
     Provider(RegistryClient registry, String name, Path description, int port) throws IOException {
-        server = Http.serve(port, "/charge/", currency -> new Http.Response(200, "paid " + name + " in " + currency));
+        server = Http.serve(
+                port,
+                "/charge",
+                uri -> new Http.Response(200, "paid " + name + " in " + Http.parameter(uri, "currency")));
         try {
             Instance instance = Instance.of(new ServiceName(name), Http.address(server));
             registry.register(instance, Description.read(description).tags());

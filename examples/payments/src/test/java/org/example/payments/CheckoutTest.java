@@ -4,8 +4,10 @@ package org.example.payments;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.tagbahn.client.ProviderRow;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticIndex;
+import io.tagbahn.client.calls.HttpCaller;
 import io.tagbahn.client.calls.NoHosts;
 import io.tagbahn.junit.TagbahnExtension;
 import io.tagbahn.semantics.Reasoning;
@@ -58,6 +60,21 @@ class CheckoutTest {
     @Test
     void cheapestProviderIsPaid() {
         assertEquals("paid acme in EUR", checkout.pay("EUR").body());
+    }
+
+    @Test
+    void responseHasTheFeeOfTheProviderThatAnswered() {
+        ProviderRow row = HttpCaller.rowOf(checkout.pay("EUR"));
+        assertEquals("0.25", row.text("fee").orElseThrow());
+    }
+
+    @Test
+    void customerBooksWithOneOfTheOffers() {
+        try (Offers offers = new Offers(tagbahn.client(), Path.of("offers.rq"))) {
+            String second = offers.in("EUR").get(1).text("provider").orElseThrow();
+
+            assertEquals("paid globex in EUR", checkout.book(second, "EUR").body());
+        }
     }
 
     @Test

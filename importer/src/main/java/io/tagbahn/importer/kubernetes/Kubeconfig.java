@@ -8,10 +8,11 @@ import io.fabric8.kubernetes.api.model.Context;
 import io.fabric8.kubernetes.api.model.NamedAuthInfo;
 import io.fabric8.kubernetes.api.model.NamedCluster;
 import io.fabric8.kubernetes.api.model.NamedContext;
-import io.fabric8.kubernetes.client.internal.KubeConfigUtils;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
+import io.tagbahn.text.yaml.JsonText;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +30,10 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * Applies the current context of a kubeconfig as kubectl does. No error quotes a value that may be secret. Responses are
@@ -134,8 +139,11 @@ final class Kubeconfig {
 
     static Config parse(Path file) {
         try {
-            TextFile content = TextFile.read(file, ApiServerConfig.FILE_BYTES_MAX);
-            return Objects.requireNonNull(KubeConfigUtils.parseConfigFromString(content.text()));
+            String text = TextFile.read(file, ApiServerConfig.FILE_BYTES_MAX).textWithLineFeeds();
+            Object document = yaml().loadAll(JsonText.asYaml(text).orElse(text))
+                    .iterator()
+                    .next();
+            return Objects.requireNonNull(new KubernetesSerialization().convertValue(document, Config.class));
         } catch (BadTextFile e) {
             throw new InvalidArgument(e.location(), e.reason());
         } catch (RuntimeException e) {
@@ -144,6 +152,19 @@ final class Kubeconfig {
                     file.toString(),
                     "is not a valid kubeconfig" + position(e) + "; check it with 'kubectl config view'");
         }
+    }
+
+    /** kubectl reads YAML 1.1, but leaves dates as text. */
+    private static Yaml yaml() {
+        LoaderOptions options = new LoaderOptions();
+        options.setWarnOnDuplicateKeys(false);
+        // A kubeconfig is trusted even to run commands, so its aliases need no limit.
+        options.setMaxAliasesForCollections(Integer.MAX_VALUE);
+        return new Yaml(new SafeConstructor(options) {
+            {
+                yamlConstructors.put(Tag.TIMESTAMP, new ConstructYamlStr());
+            }
+        });
     }
 
     /** Returns where the parser found a syntax error. Its message first gives the start of the enclosing construct. */

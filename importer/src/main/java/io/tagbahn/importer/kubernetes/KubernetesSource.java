@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceList;
 import io.tagbahn.concurrent.Progress;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.concurrent.Watchdog;
+import io.tagbahn.importer.Entry;
 import io.tagbahn.importer.Feed;
 import io.tagbahn.importer.Origin;
 import io.tagbahn.importer.Source;
@@ -15,6 +16,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.net.ReloadedFiles;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +30,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
@@ -60,6 +63,8 @@ public final class KubernetesSource implements Source {
 
     /** Empty until the first contact. */
     private volatile Optional<Origin> origin = Optional.empty();
+
+    private volatile Optional<ServiceCatalog> started = Optional.empty();
 
     /**
      * @param kubeconfig if empty, the service account of the pod that runs this
@@ -153,8 +158,14 @@ public final class KubernetesSource implements Source {
     }
 
     @Override
+    public void recall(BiFunction<Namespace, ServiceName, List<Entry>> copies) {
+        started.orElseThrow().recall(copies);
+    }
+
+    @Override
     public void start(Feed feed, Watchdog watchdog) {
         ServiceCatalog catalog = new ServiceCatalog(into, feed);
+        started = Optional.of(catalog);
         ListWatch.Kind<Service, ServiceSettings> services = new ListWatch.Kind<>(
                 "/api/v1",
                 "services",

@@ -5,9 +5,12 @@ import io.fabric8.kubernetes.api.model.AuthInfo;
 import io.fabric8.kubernetes.api.model.AuthProviderConfig;
 import io.fabric8.kubernetes.api.model.NamedAuthInfo;
 import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpClient;
+import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.fabric8.kubernetes.client.http.Interceptor;
 import io.fabric8.kubernetes.client.internal.KubeConfigUtils;
-import io.fabric8.kubernetes.client.utils.HttpClientUtils;
+import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.fabric8.kubernetes.client.utils.OpenIDConnectionUtils;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotReady;
@@ -92,11 +95,13 @@ final class OidcTokens implements Credentials.Source {
 
     /** As in kubectl, the environment chooses the issuer's proxy; {@code proxy-url} applies only to the API server. */
     private HttpClient.Builder client(Map<String, String> settings) {
-        HttpClient.Builder client =
-                HttpClientUtils.getHttpClientFactory().newBuilder().followAllRedirects();
+        HttpClient.Builder client = new SecureRedirects().newBuilder();
         URI issuer = URI.create(settings.getOrDefault("idp-issuer-url", ""));
         if (issuer.getScheme() == null || issuer.getHost() == null) {
             return client; // the token in the file may still be valid
+        }
+        if (issuer.getScheme().equalsIgnoreCase("https")) {
+            client.addOrReplaceInterceptor("https-only", new HttpsOnly());
         }
         Proxies.of(issuer, variables).ifPresent(proxy -> {
             if (!proxy.getScheme().equals("http")) {
@@ -145,5 +150,26 @@ final class OidcTokens implements Credentials.Source {
     public synchronized boolean rejected(Credentials credentials) {
         cached = cached.filter(current -> !current.equals(credentials));
         return true;
+    }
+
+    /** Follows redirects, except from HTTPS to HTTP. */
+    private static final class SecureRedirects extends JdkHttpClientFactory {
+        @Override
+        protected void additionalConfig(java.net.http.HttpClient.Builder builder) {
+            builder.followRedirects(java.net.http.HttpClient.Redirect.NORMAL);
+        }
+    }
+
+    /** Refuses an unencrypted endpoint that the issuer names. */
+    private static final class HttpsOnly implements Interceptor {
+        @Override
+        public void before(BasicBuilder builder, HttpRequest request, RequestTags tags) {
+            if (!"https".equalsIgnoreCase(request.uri().getScheme())) {
+                throw Kubeconfig.refusal(
+                        "idp-issuer-url",
+                        "names a token endpoint without HTTPS, where others on the network could read the refresh token;"
+                                + " correct the issuer, or give its URL with http://");
+            }
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.tagbahn.importer.kubernetes;
 
 import io.tagbahn.importer.Entry;
 import io.tagbahn.importer.Feed;
+import io.tagbahn.importer.Source;
 import io.tagbahn.importer.kubernetes.ServiceSettings.Mapping;
 import io.tagbahn.importer.kubernetes.Slice.Backend;
 import io.tagbahn.model.Host;
@@ -24,9 +25,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 
-/** Joins Services with their EndpointSlices, and publishes the instances that a change affects. Thread-safe. */
+/**
+ * Joins Services with their EndpointSlices, and publishes the instances that a change affects. Thread-safe.
+ *
+ * <p>If a Service's annotations seem mistyped, its pods are still followed, with the settings of its last good copy.
+ */
 final class ServiceCatalog {
 
     private static final String POD = "kubernetes.pod";
@@ -46,6 +52,9 @@ final class ServiceCatalog {
         private final Map<String, Slice> slices = new TreeMap<>();
         private Optional<ServiceSettings> publishedService = Optional.empty();
         private Map<Address, Backend> published = Map.of();
+
+        /** Any recent copy. It outlasts the pods, but not the Service. */
+        private Optional<Entry> lastGood = Optional.empty();
     }
 
     private final Optional<Namespace> into;
@@ -81,6 +90,32 @@ final class ServiceCatalog {
         publish(touched);
     }
 
+    /** See {@link Source#recall}. The copies are read without the lock, so that the watches go on meanwhile. */
+    void recall(BiFunction<Namespace, ServiceName, List<Entry>> copies) {
+        for (Name name : unclear()) {
+            copies.apply(name.namespace(), new ServiceName(name.service())).stream()
+                    .findFirst()
+                    .ifPresent(copy -> recall(name, copy));
+        }
+    }
+
+    private synchronized List<Name> unclear() {
+        return groups.entrySet().stream()
+                .filter(group ->
+                        group.getValue().servicesByNamespace.values().stream().anyMatch(ServiceSettings::isUnclear))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private synchronized void recall(Name name, Entry copy) {
+        Group group = groups.get(name);
+        if (group != null) {
+            group.lastGood = Optional.of(copy);
+            group.publishedService = Optional.empty();
+            publish(Set.of(name));
+        }
+    }
+
     private Group group(String namespace, String service, Set<Name> touched) {
         Name name = new Name(into.orElseGet(() -> new Namespace(namespace)), service);
         touched.add(name);
@@ -110,6 +145,7 @@ final class ServiceCatalog {
                 try {
                     Entry entry = entry(instance(name, address), service.orElseThrow(), backend);
                     changes.put(new Feed.Key(name.namespace(), entry.id()), Optional.of(entry));
+                    group.lastGood = Optional.of(entry);
                 } catch (InvalidArgument e) {
                     problems.add("skipped an endpoint of " + describe(service.orElseThrow()) + ": " + e.getMessage());
                     backends.remove(address);
@@ -124,6 +160,7 @@ final class ServiceCatalog {
             }
             group.published = backends;
             group.publishedService = service;
+            group.lastGood = group.lastGood.filter(copy -> service.isPresent());
             feed.problem(
                     name.namespace() + "/" + name.service(),
                     problems.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", problems)));
@@ -136,9 +173,14 @@ final class ServiceCatalog {
 
     /** Equal names in different namespaces are different services, so only the oldest is imported. */
     private static Optional<ServiceSettings> choose(Group group, Name name, Set<String> problems) {
-        group.servicesByNamespace.values().forEach(service -> service.problem().ifPresent(problems::add));
-        List<ServiceSettings> candidates = group.servicesByNamespace.values().stream()
-                .filter(service -> service.mapping().isPresent())
+        List<ServiceSettings> services = group.servicesByNamespace.values().stream()
+                .map(service -> completed(service, group))
+                .toList();
+        services.forEach(service -> service.problem()
+                .ifPresent(problem ->
+                        problems.add((service.isValid() ? "" : "skipped ") + describe(service) + ": " + problem)));
+        List<ServiceSettings> candidates = services.stream()
+                .filter(service -> service.isValid() && service.mapping().isPresent())
                 .sorted(Comparator.comparing(ServiceSettings::created).thenComparing(ServiceSettings::namespace))
                 .toList();
         candidates.stream()
@@ -146,6 +188,39 @@ final class ServiceCatalog {
                 .forEach(service -> problems.add("skipped " + describe(service) + ": " + describe(candidates.get(0))
                         + " has the same name in " + name.namespace() + "; omit --into, or ignore one of them"));
         return candidates.stream().findFirst();
+    }
+
+    private static ServiceSettings completed(ServiceSettings service, Group group) {
+        Optional<Entry> lastGood = group.lastGood.filter(
+                copy -> copy.metadata(ImportMetadata.NAMESPACE).equals(Optional.of(service.namespace())));
+        if (!service.isUnclear() || lastGood.isEmpty()) {
+            return service;
+        }
+        Entry copy = lastGood.get();
+        Map<String, String> metadata = new HashMap<>(copy.instance().metadata());
+        protocolMetadata(copy.metadata(APP_PROTOCOL).orElse("")).forEach(metadata::remove);
+        return service.completedBy(copy.tags(), mainPort(service, group, copy.instance()), metadata);
+    }
+
+    /** Finds the name of a copy's main port. The number decides if the name is unknown, or the port has been renamed. */
+    private static String mainPort(ServiceSettings service, Group group, Instance copy) {
+        List<Map.Entry<String, Integer>> ports = group.slices.values().stream()
+                .filter(slice -> slice.namespace().equals(service.namespace()))
+                .flatMap(slice -> slice.backends().stream().limit(1))
+                .flatMap(backend -> backend.ports().entrySet().stream())
+                .filter(port -> !copy.namedPorts().containsKey(port.getKey()))
+                .sorted(Map.Entry.comparingByKey())
+                .toList();
+        Optional<String> known =
+                group.publishedService.flatMap(ServiceSettings::mapping).map(Mapping::mainPort);
+        return known.filter(
+                        name -> ports.stream().anyMatch(port -> port.getKey().equals(name)))
+                .or(() -> ports.stream()
+                        .filter(port -> port.getValue() == copy.port())
+                        .map(Map.Entry::getKey)
+                        .findFirst())
+                .or(() -> known)
+                .orElse(service.mapping().orElseThrow().mainPort());
     }
 
     private static String describe(ServiceSettings service) {

@@ -5,11 +5,15 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.ServiceSpec;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,10 +26,18 @@ import java.util.stream.Stream;
  *
  * @param created the creation time, in a form that sorts by time
  * @param mapping empty if the Service is not imported
+ * @param unclear the annotations that may have been mistyped. The mapping has their defaults
+ * @param isValid false if the Service can be imported only with the settings of an earlier copy
  * @param problem what is wrong with the Service
  */
 record ServiceSettings(
-        String namespace, String name, String created, Optional<Mapping> mapping, Optional<String> problem) {
+        String namespace,
+        String name,
+        String created,
+        Optional<Mapping> mapping,
+        Set<String> unclear,
+        boolean isValid,
+        Optional<String> problem) {
 
     private static final String PREFIX = "tagbahn.io/";
     private static final String TAGS = PREFIX + "tags";
@@ -33,8 +45,13 @@ record ServiceSettings(
     private static final String IGNORE = PREFIX + "ignore";
     private static final String METADATA = PREFIX + "metadata";
 
+    private static final Set<String> SETTINGS = Set.of(TAGS, PORT, METADATA);
+
     /** The registry and the importer give these metadata keys a meaning. */
     private static final List<String> RESERVED = List.of("tagbahn.", "kubernetes.", "consul.", "eureka.");
+
+    /** Checks metadata against the limits of an instance. */
+    private static final Instance ANY_INSTANCE = Instance.of(new ServiceName("any"), HostPort.parse("localhost:1"));
 
     /**
      * @param mainPort the name of the main port, which is empty for an unnamed one
@@ -51,26 +68,65 @@ record ServiceSettings(
     static ServiceSettings of(Service service) {
         ObjectMeta metadata = service.getMetadata();
         Map<String, String> annotations = Objects.requireNonNullElse(metadata.getAnnotations(), Map.of());
-        Optional<Mapping> mapping = Optional.empty();
+        ServiceSpec spec = Objects.requireNonNullElseGet(service.getSpec(), ServiceSpec::new);
+        Optional<Mapping> mapping;
+        Set<String> unclear = new HashSet<>();
+        boolean isValid = true;
         Optional<String> problem;
-        String subject = "Service " + metadata.getNamespace() + "/" + metadata.getName() + ": ";
         try {
-            mapping = mapping(Objects.requireNonNullElseGet(service.getSpec(), ServiceSpec::new), annotations);
+            mapping = mapping(spec, annotations);
             problem = annotations.keySet().stream()
-                    .filter(key -> key.startsWith(PREFIX)
-                            && !Set.of(TAGS, PORT, METADATA, IGNORE).contains(key))
+                    .filter(key -> key.startsWith(PREFIX) && !SETTINGS.contains(key) && !key.equals(IGNORE))
                     .min(Comparator.naturalOrder())
-                    .map(key -> subject + "the annotation " + key + " has no effect; use " + TAGS + ", " + PORT + ", "
-                            + METADATA + " or " + IGNORE);
+                    .map(key -> "the annotation " + key + " has no effect; use " + TAGS + ", " + PORT + ", " + METADATA
+                            + " or " + IGNORE);
+            if (problem.isPresent()) {
+                SETTINGS.stream().filter(key -> !annotations.containsKey(key)).forEach(unclear::add);
+            }
         } catch (InvalidArgument e) {
-            problem = Optional.of("skipped " + subject + e.getMessage());
+            mapping = spec.getPorts() == null || spec.getPorts().isEmpty() ? Optional.empty() : mapping(spec, Map.of());
+            unclear.addAll(SETTINGS);
+            isValid = false;
+            problem = Optional.of(String.valueOf(e.getMessage()));
         }
         return new ServiceSettings(
                 metadata.getNamespace(),
                 metadata.getName(),
                 Objects.requireNonNullElse(metadata.getCreationTimestamp(), ""),
                 mapping,
+                Set.copyOf(unclear),
+                isValid,
                 problem);
+    }
+
+    /** Returns true if the Service would be imported with some settings of an earlier copy. */
+    boolean isUnclear() {
+        return mapping.isPresent() && !unclear.isEmpty();
+    }
+
+    /** Returns the settings with those of an earlier copy in place of the unclear ones. */
+    ServiceSettings completedBy(List<Tag> tags, String mainPort, Map<String, String> metadata) {
+        Mapping own = mapping.orElseThrow();
+        Map<String, String> annotated = new HashMap<>(metadata);
+        annotated.keySet().removeIf(ServiceSettings::isReserved);
+        Mapping completed = new Mapping(
+                unclear.contains(TAGS) ? tags : own.tags(),
+                unclear.contains(PORT) ? mainPort : own.mainPort(),
+                own.families(),
+                own.protocols(),
+                unclear.contains(METADATA) ? annotated : own.metadata());
+        return new ServiceSettings(
+                namespace,
+                name,
+                created,
+                Optional.of(completed),
+                Set.of(),
+                true,
+                problem.map(text -> text + " (keeping the last good settings)"));
+    }
+
+    private static boolean isReserved(String key) {
+        return RESERVED.stream().anyMatch(key::startsWith);
     }
 
     private static Optional<Mapping> mapping(ServiceSpec spec, Map<String, String> annotations) {
@@ -122,11 +178,15 @@ record ServiceSettings(
                 throw new InvalidArgument(
                         METADATA, "must be KEY=VALUE pairs, separated by commas, got '" + pair.strip() + "'");
             }
-            if (RESERVED.stream().anyMatch(key::startsWith)) {
+            if (isReserved(key)) {
                 throw new InvalidArgument(METADATA, "the key '" + key + "' is reserved; choose another");
             }
             metadata.put(key, parts[1].strip());
         }
-        return metadata;
+        try {
+            return ANY_INSTANCE.withMetadata(metadata).metadata();
+        } catch (InvalidArgument e) {
+            throw e.at(METADATA);
+        }
     }
 }

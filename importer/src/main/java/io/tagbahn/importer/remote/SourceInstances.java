@@ -9,6 +9,7 @@ import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceSummary;
@@ -35,6 +36,9 @@ final class SourceInstances {
     private final Namespace into;
     private final Map<InstanceId, Entry> entries = new HashMap<>();
     private final Map<String, Set<InstanceId>> idsByService = new HashMap<>();
+
+    /** The instances that cannot be copied. Their entries have no tags. */
+    private final Set<InstanceId> unreadable = new HashSet<>();
 
     SourceInstances(Namespace into) {
         this.into = into;
@@ -105,22 +109,34 @@ final class SourceInstances {
             feed.problem(id.value(), Optional.empty());
         }
         for (ListedInstance listed : found) {
-            Entry entry = Entry.of(listed);
-            if (!entry.equals(entries.get(entry.id()))) {
-                forget(entry.id());
-                entries.put(entry.id(), entry);
-                idsByService
-                        .computeIfAbsent(entry.instance().serviceName().value(), name -> new HashSet<>())
-                        .add(entry.id());
-                changes.put(
-                        new Feed.Key(into, entry.id()),
-                        copy(entry, listed.instance().namespace(), feed));
+            Feed.Key key = new Feed.Key(into, listed.instance().id());
+            try {
+                Entry entry = Entry.of(listed);
+                if (unreadable.contains(entry.id()) || !entry.equals(entries.get(entry.id()))) {
+                    changes.put(key, copy(entry, listed.instance().namespace()));
+                    remember(entry);
+                    feed.problem(entry.id().value(), Optional.empty());
+                }
+            } catch (InvalidArgument | InvalidServiceName e) {
+                remember(new Entry(listed.instance(), List.of()));
+                unreadable.add(key.id());
+                feed.keep(key, listed.instance().status());
+                feed.problem(key.id().value(), Optional.of("skipped " + key.id() + ": " + e.getMessage()));
             }
         }
         feed.publish(changes);
     }
 
+    private void remember(Entry entry) {
+        forget(entry.id());
+        entries.put(entry.id(), entry);
+        idsByService
+                .computeIfAbsent(entry.instance().serviceName().value(), name -> new HashSet<>())
+                .add(entry.id());
+    }
+
     private void forget(InstanceId id) {
+        unreadable.remove(id);
         Entry old = entries.remove(id);
         if (old != null) {
             idsByService.computeIfPresent(old.instance().serviceName().value(), (name, ids) -> {
@@ -131,8 +147,7 @@ final class SourceInstances {
     }
 
     /** A copy is never copied again, so that clusters can import each other. */
-    private static Optional<Entry> copy(Entry original, Namespace namespace, Feed feed) {
-        feed.problem(original.id().value(), Optional.empty());
+    private static Optional<Entry> copy(Entry original, Namespace namespace) {
         if (ImportMetadata.isCopy(original.instance())) {
             return Optional.empty();
         }
@@ -142,11 +157,6 @@ final class SourceInstances {
                 .forEach((key, value) -> metadata.put(
                         key.startsWith(NAMED_CHECK) ? COPIED_CHECK + key.substring(NAMED_CHECK.length()) : key, value));
         metadata.put(ImportMetadata.NAMESPACE, namespace.name());
-        try {
-            return Optional.of(new Entry(original.instance().withMetadata(metadata), original.tags()));
-        } catch (InvalidArgument e) {
-            feed.problem(original.id().value(), Optional.of("skipped " + original.id() + ": " + e.getMessage()));
-            return Optional.empty();
-        }
+        return Optional.of(new Entry(original.instance().withMetadata(metadata), original.tags()));
     }
 }

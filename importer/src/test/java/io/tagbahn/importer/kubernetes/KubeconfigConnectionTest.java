@@ -18,6 +18,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connects to an API server with each kind of kubeconfig: certificates, proxies and credentials. */
 @Tag("extended")
@@ -124,6 +126,39 @@ final class KubeconfigConnectionTest extends KubernetesFixture {
 
         assertThat(server.requests).allMatch(headers -> value.equals(headers.getFirst(header)));
         assertThat(warnings).singleElement().asString().endsWith(": the field colour is unknown and has no effect");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{current-context: a, contexts: [{name: a, context: {cluster: a}}], clusters: [{name: a, cluster: CLUSTER}]}",
+                """
+                {
+                \t"current-context": "a",
+                \t"contexts": [{"name": "a", "context": {"cluster": "a"}}],
+                \t"clusters": [{"name": "a", "cluster":
+                \t\t{"server": "https:\\/\\/right.invalid", "insecure-skip-tls-verify": true}}]
+                }""",
+                "CONTEXT clusters: [{name: a, cluster: {server: 'https://right.invalid', insecure-skip-tls-verify: yes}}]",
+                "CONTEXT clusters: []\nclusters: [{name: a, cluster: CLUSTER}]",
+                "CONTEXT clusters: [{name: b, cluster: &shared CLUSTER}, {name: a, cluster: {<<: *shared}}]",
+                "CONTEXT clusters: [{name: a, cluster: CLUSTER}]\n---\n",
+                "CONTEXT clusters: [{name: a, cluster: CLUSTER}]\napiVersion: v1\nkind: Config\npreferences: {}\nusers: null\n"
+                        + "extensions: [{name: info, extension: {last-update: 2026-01-05T10:00:00Z, version: 1.30}}]",
+                "current-context: 2026-01-05\ncontexts: [{name: '2026-01-05', context: {cluster: a}}]\n"
+                        + "clusters: [{name: a, cluster: CLUSTER}]"
+            })
+    void yamlIsReadAsKubectlReadsIt(String text) throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("kubeconfig"),
+                text.replace("CONTEXT ", "current-context: a\ncontexts: [{name: a, context: {cluster: a}}]\n")
+                        .replace("CLUSTER", "{server: 'https://right.invalid', insecure-skip-tls-verify: true}"));
+
+        ApiServerConfig config = new Kubeconfig(file, Map.of(), warnings::add).read();
+
+        assertThat(config.server()).hasToString("https://right.invalid");
+        assertThat(config.insecure()).isTrue();
+        assertThat(warnings).isEmpty();
     }
 
     private static void plugin(String script) throws IOException {
@@ -245,6 +280,44 @@ final class KubeconfigConnectionTest extends KubernetesFixture {
                 .content()
                 .contains("renewed", laterContext, refreshToken.isEmpty() ? "first" : refreshToken)
                 .doesNotContain("-data");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void httpsIssuerCannotSendTheRefreshTokenToHttp(boolean redirects) throws Exception {
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        List<String> unencrypted = new CopyOnWriteArrayList<>();
+        HttpServer plain = HttpServer.create(address, 0);
+        plain.createContext("/", exchange -> {
+            unencrypted.add(exchange.getRequestURI().toString());
+            exchange.sendResponseHeaders(400, -1);
+        });
+        HttpsServer issuer = HttpsServer.create(address, 0);
+        issuer.setHttpsConfigurator(new HttpsConfigurator(certificate(folder, redirects + "-", "ip:127.0.0.1")));
+        String url = "https://127.0.0.1:" + issuer.getAddress().getPort();
+        String plainUrl = "http://127.0.0.1:" + plain.getAddress().getPort();
+        List<String> methods = new CopyOnWriteArrayList<>();
+        issuer.createContext("/", exchange -> {
+            methods.add(exchange.getRequestMethod());
+            exchange.getRequestBody().readAllBytes();
+            exchange.getResponseHeaders().set("Location", plainUrl + "/token");
+            exchange.sendResponseHeaders(exchange.getRequestMethod().equals("POST") ? 307 : 200, 0);
+            TestingApiServer.write(exchange, "{'token_endpoint': '" + (redirects ? url : plainUrl) + "/token'}");
+            exchange.close();
+        });
+        for (HttpServer server : List.of(plain, issuer)) {
+            server.start();
+            resources.add(() -> server.stop(0));
+        }
+        ApiServerConfig config = config(
+                at("http", plainServer().port()),
+                "auth-provider: {name: oidc, config: {refresh-token: first, client-id: a, client-secret: b,"
+                        + " idp-issuer-url: '" + url + "', idp-certificate-authority: " + redirects + "-cert.pem}}");
+
+        assertThatThrownBy(() -> config.credentials().current(Duration.ofMinutes(1)))
+                .hasMessageContaining(redirects ? "cannot get an id-token" : "could read the refresh token");
+        assertThat(methods).containsExactlyElementsOf(redirects ? List.of("GET", "POST") : List.of("GET"));
+        assertThat(unencrypted).isEmpty();
     }
 
     @Test

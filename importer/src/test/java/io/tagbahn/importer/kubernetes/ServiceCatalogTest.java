@@ -184,6 +184,25 @@ final class ServiceCatalogTest {
     }
 
     @Test
+    void podsAreFollowedWithTheLastGoodSettingsUntilTheServiceIsDeleted() {
+        ServiceSettings good = service("shop", "'tagbahn.io/tags': 'v2', 'tagbahn.io/port': 'grpc'", PORTS);
+        ServiceSettings bad = service("shop", "'tagbahn.io/metadata': 'a=" + "x".repeat(100_000) + "'", PORTS);
+        Slice before = slice("a", "IPv4", pod("p", "192.0.2.1", ""));
+        add(good, before);
+        Entry copy = only();
+
+        catalog.servicesChanged(List.of(good), List.of(bad));
+        assertThat(only()).isEqualTo(copy);
+        catalog.slicesChanged(List.of(before), List.of());
+        catalog.slicesChanged(List.of(), List.of(slice("b", "IPv4", pod("q", "192.0.2.2", ""))));
+        assertThat(only().id().value()).isEqualTo("cards/192.0.2.2:9090");
+        assertThat(only().tags()).isEqualTo(copy.tags());
+
+        catalog.servicesChanged(List.of(bad), List.of());
+        assertThat(copies()).isEmpty();
+    }
+
+    @Test
     void equalNamesOfDifferentNamespacesAreNotMerged() {
         ServiceSettings first = service("other", "", PORTS);
         add(first);

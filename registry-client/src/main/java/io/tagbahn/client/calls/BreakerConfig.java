@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.internal.config.Limits;
+import io.tagbahn.client.internal.config.Ranges;
 import java.time.Duration;
 
 /**
@@ -30,34 +32,22 @@ public record BreakerConfig(
 
     static final int PROBES_MAX = 16;
     private static final int CALLS_MAX = 10_000;
-    private static final double PANIC_THRESHOLD_DEFAULT = 0.5;
 
     public BreakerConfig {
-        Limits.check("breaker.failureShare", failureShare, Double.MIN_VALUE, 1);
-        Limits.check("breaker.callsMin", callsMin, 1, CALLS_MAX);
-        Limits.check("breaker.failuresInRow", failuresInRow, 1, CALLS_MAX);
-        Limits.check("breaker.window", window, Duration.ofMillis(100), Limits.TIME_MAX);
-        Limits.check("breaker.openFor", openFor, Limits.TIME_MIN, Limits.TIME_MAX);
-        Limits.check("breaker.probes", probes, 1, PROBES_MAX);
-        Limits.check("breaker.probeTimeout", probeTimeout, Limits.TIME_MIN, Limits.TIME_MAX);
-        Limits.check("breaker.panicThreshold", panicThreshold, 0, 1);
-    }
-
-    /** Creates settings with the default panic threshold. */
-    public BreakerConfig(
-            double failureShare,
-            int callsMin,
-            int failuresInRow,
-            Duration window,
-            Duration openFor,
-            int probes,
-            Duration probeTimeout) {
-        this(failureShare, callsMin, failuresInRow, window, openFor, probes, probeTimeout, PANIC_THRESHOLD_DEFAULT);
+        Ranges.check("breaker.failureShare", failureShare, Double.MIN_VALUE, 1);
+        Ranges.check("breaker.callsMin", callsMin, 1, CALLS_MAX);
+        Ranges.check("breaker.failuresInRow", failuresInRow, 1, CALLS_MAX);
+        Ranges.check("breaker.window", window, Duration.ofMillis(100), Limits.TIME_MAX);
+        Ranges.check("breaker.openFor", openFor, Limits.TIME_MIN, Limits.TIME_MAX);
+        Ranges.check("breaker.probes", probes, 1, PROBES_MAX);
+        Ranges.check("breaker.probeTimeout", probeTimeout, Limits.TIME_MIN, Limits.TIME_MAX);
+        Ranges.check("breaker.panicThreshold", panicThreshold, 0, 1);
     }
 
     /** Returns the defaults, which are listed with the record's components. */
     public static BreakerConfig defaults() {
-        return new BreakerConfig(0.5, 20, 5, Duration.ofSeconds(10), Duration.ofSeconds(2), 2, Duration.ofSeconds(2));
+        return new BreakerConfig(
+                0.5, 20, 5, Duration.ofSeconds(10), Duration.ofSeconds(2), 2, Duration.ofSeconds(2), 0.5);
     }
 
     public BreakerConfig withFailureShare(double newShare) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.internal.config.Limits;
+import io.tagbahn.client.internal.config.Ranges;
 import java.time.Duration;
 
 /**
@@ -17,10 +19,10 @@ public record BulkheadConfig(int callsMax, int waitingMax, Duration waitMax, int
     private static final int MAX = 100_000;
 
     public BulkheadConfig {
-        Limits.check("bulkhead.callsMax", callsMax, 1, MAX);
-        Limits.check("bulkhead.waitingMax", waitingMax, 0, MAX);
-        Limits.check("bulkhead.waitMax", waitMax, Duration.ZERO, Limits.TIME_MAX);
-        Limits.check("bulkhead.perHostMax", perHostMax, 1, MAX);
+        Ranges.check("bulkhead.callsMax", callsMax, 1, MAX);
+        Ranges.check("bulkhead.waitingMax", waitingMax, 0, MAX);
+        Ranges.check("bulkhead.waitMax", waitMax, Duration.ZERO, Limits.TIME_MAX);
+        Ranges.check("bulkhead.perHostMax", perHostMax, 1, MAX);
     }
 
     /** Returns the defaults, which are listed with the record's components. */

@@ -50,46 +50,6 @@ public record CallCounters(
         attemptsByDistance = List.copyOf(attemptsByDistance);
     }
 
-    /** Creates the counters of a caller that has used no backup. */
-    public CallCounters(
-            long calls,
-            long answered,
-            long failed,
-            long outcomeUnknown,
-            long notSent,
-            long hostRejected,
-            long noHosts,
-            long deadlineExceeded,
-            long bulkheadFull,
-            long breakersOpen,
-            long throttled,
-            long attempts,
-            long retries,
-            long budgetSpent,
-            long breakersOpened,
-            long ejections,
-            List<Long> attemptsByDistance) {
-        this(
-                calls,
-                answered,
-                failed,
-                outcomeUnknown,
-                notSent,
-                hostRejected,
-                noHosts,
-                deadlineExceeded,
-                bulkheadFull,
-                breakersOpen,
-                throttled,
-                attempts,
-                retries,
-                budgetSpent,
-                breakersOpened,
-                ejections,
-                attemptsByDistance,
-                0);
-    }
-
     /** Returns the mean number of attempts per call, or 0 before the first call. */
     public double amplification() {
         return calls == 0 ? 0 : (double) attempts / calls;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.text.Causes;
 import org.jspecify.annotations.Nullable;
 
@@ -10,11 +11,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallFailed extends CallFailure {
 
-    CallFailed(Throwable cause) {
+    /** @hidden */
+    @Internal
+    public CallFailed(Throwable cause) {
         this(Causes.describe(cause), cause);
     }
 
-    CallFailed(String message, @Nullable Throwable cause) {
+    /** @hidden */
+    @Internal
+    public CallFailed(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.annotation.Internal;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +25,11 @@ public abstract sealed class CallFailure extends RuntimeException implements Clo
     /**
      * Returns a copy with the current thread's stack trace, for a blocking method to throw. It is a copy because several
      * calls can share one failure.
+     *
+     * @hidden
      */
-    final CallFailure withCurrentStack() {
+    @Internal
+    public final CallFailure withCurrentStack() {
         try {
             CallFailure copy = (CallFailure) clone();
             StackTraceElement[] stack = new Throwable().getStackTrace();

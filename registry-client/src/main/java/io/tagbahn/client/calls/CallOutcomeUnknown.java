@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Instance;
 import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.wire.WireInstance;
@@ -16,7 +17,9 @@ public final class CallOutcomeUnknown extends CallFailure {
 
     private transient List<Instance> hosts;
 
-    CallOutcomeUnknown(String message, List<Instance> hosts, @Nullable Throwable cause) {
+    /** @hidden */
+    @Internal
+    public CallOutcomeUnknown(String message, List<Instance> hosts, @Nullable Throwable cause) {
         super(
                 hosts.stream()
                         .map(host -> host.serviceName() + " at " + host.address())

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.annotation.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,11 +24,15 @@ public final class CallRejected extends CallFailure {
 
     private final Reason reason;
 
-    CallRejected(Reason reason, String message) {
+    /** @hidden */
+    @Internal
+    public CallRejected(Reason reason, String message) {
         this(reason, message, null);
     }
 
-    CallRejected(Reason reason, String message, @Nullable Throwable cause) {
+    /** @hidden */
+    @Internal
+    public CallRejected(Reason reason, String message, @Nullable Throwable cause) {
         super(message, cause);
         this.reason = reason;
     }

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
-import io.tagbahn.client.HostRetention.Policy;
-import io.tagbahn.client.Ranking;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
-import io.tagbahn.client.SharedCopy;
-import io.tagbahn.concurrent.ElasticExecutor;
-import io.tagbahn.concurrent.Scheduler;
-import io.tagbahn.concurrent.ThreadScheduler;
+import io.tagbahn.client.internal.calls.CallerRuntime;
+import io.tagbahn.client.internal.calls.CopyFeed;
+import io.tagbahn.client.internal.calls.RegistryFeed;
+import io.tagbahn.client.internal.hosts.HostRetention.Policy;
+import io.tagbahn.client.internal.runtime.CopyEngine;
+import io.tagbahn.client.internal.runtime.SharedCopy;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
@@ -16,24 +16,11 @@ import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Calls a service through client-side load balancing. It watches the service's instances ("hosts") in the registry,
@@ -53,35 +40,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class Caller implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(Caller.class);
-    private static final Duration SWEEP = Duration.ofSeconds(1);
-    /** How often {@link #awaitReady} checks whether the caller was closed or refused. */
-    private static final Duration READY_CHECK = Duration.ofMillis(100);
+    private final CallerRuntime runtime;
 
-    static final RandomGenerator RANDOM = () -> ThreadLocalRandom.current().nextLong();
-    static final InstantSource CLOCK = InstantSource.system();
-    static final LongSupplier TICKER = System::nanoTime;
-
-    private final CallerContext context;
-    private final HostFeed feed;
-    private final ValueRosters values;
-    /** Completes when the caller has closed, which releases what it owns. */
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
-
-    private volatile boolean closed;
-    private volatile Scheduler.Scheduled nextSweep = () -> {};
-
-    private Caller(Function<BooleanSupplier, CallerContext> withClosedFlag, HostFeed feed, Runnable end) {
-        this.context = withClosedFlag.apply(() -> closed);
-        this.feed = feed;
-        this.values = new ValueRosters(context, feed);
-        var unused = ended.thenRun(end);
-    }
-
-    /** Returns whether a switch of the JDK is on, which it also is if its system property is empty. */
-    static boolean isEnabledInJdk(String property) {
-        String value = System.getProperty(property, "false");
-        return value.isEmpty() || Boolean.parseBoolean(value);
+    Caller(CallerRuntime runtime) {
+        this.runtime = runtime;
     }
 
     /**
@@ -112,7 +74,12 @@ public final class Caller implements AutoCloseable {
             CallListener listener) {
         Objects.requireNonNull(registry, "registry");
         Duration gracePeriod = Objects.requireNonNull(config, "config").spread().keepWhenEmpty();
-        return of(new RegistryFeed(registry, target, Policy.CALLS, gracePeriod), target, config, kinds, listener);
+        return new Caller(CallerRuntime.of(
+                new RegistryFeed(registry.engine(), target, Policy.CALLS, gracePeriod),
+                target,
+                config,
+                kinds,
+                listener));
     }
 
     /**
@@ -133,10 +100,11 @@ public final class Caller implements AutoCloseable {
      */
     public static Caller of(RegistryClient registry, SparqlSelector selector, CallerConfig config) {
         Objects.requireNonNull(selector, "selector");
-        SharedCopy shared = SharedCopy.acquire(Objects.requireNonNull(registry, "registry"));
+        SharedCopy shared =
+                Objects.requireNonNull(registry, "registry").engine().acquireCopy();
         try {
-            Caller caller = of(shared.copy(), selector, config);
-            var unused = caller.ended.thenRun(shared::release);
+            Caller caller = over(shared.copy(), selector, config, FailureKind::of, CallListener.NONE);
+            caller.runtime.onClose(shared::release);
             return caller;
         } catch (RuntimeException e) {
             shared.release();
@@ -194,107 +162,23 @@ public final class Caller implements AutoCloseable {
             CallerConfig config,
             Function<Throwable, FailureKind> kinds,
             CallListener listener) {
+        return over(Objects.requireNonNull(copy, "copy").engine(), query, config, kinds, listener);
+    }
+
+    private static Caller over(
+            CopyEngine copy,
+            HostQuery query,
+            CallerConfig config,
+            Function<Throwable, FailureKind> kinds,
+            CallListener listener) {
         CallTarget target = RegistryFeed.targetOf(query);
         Duration gracePeriod = Objects.requireNonNull(config, "config").spread().keepWhenEmpty();
-        return of(
-                new CopyFeed(Objects.requireNonNull(copy, "copy"), query, gracePeriod),
-                target,
-                config,
-                kinds,
-                listener);
+        return new Caller(CallerRuntime.of(new CopyFeed(copy, query, gracePeriod), target, config, kinds, listener));
     }
 
     /** Creates a caller for a fixed list of hosts, without a registry. */
     public static Caller of(List<Instance> hosts, CallTarget target, CallerConfig config) {
-        List<Instance> given = List.copyOf(hosts);
-        return of(
-                new HostFeed() {
-                    @Override
-                    public void start(Sink sink) {
-                        sink.listed(HostList.of(given, Ranking.NONE));
-                    }
-
-                    @Override
-                    public void close() {}
-                },
-                target,
-                config,
-                FailureKind::of,
-                CallListener.NONE);
-    }
-
-    /** Creates a caller with its own threads. */
-    private static Caller of(
-            HostFeed feed,
-            CallTarget target,
-            CallerConfig config,
-            Function<Throwable, FailureKind> kinds,
-            CallListener listener) {
-        Objects.requireNonNull(target, "target");
-        Objects.requireNonNull(config, "config");
-        Objects.requireNonNull(kinds, "kinds");
-        Objects.requireNonNull(listener, "listener");
-        if (config.attemptTimeout().isPresent() && config.retry().attemptsMax() == 1) {
-            log.warn("attemptTimeout has no effect, because retry.attemptsMax is 1; set timeout instead");
-        }
-        ThreadScheduler timer = new ThreadScheduler("tagbahn-caller", ThreadScheduler.OnClose.DRAIN);
-        ElasticExecutor threads = new ElasticExecutor("tagbahn-caller-callbacks");
-        Executor callbacks = task -> {
-            try {
-                threads.execute(task);
-            } catch (RejectedExecutionException e) {
-                task.run(); // a call must always end
-            }
-        };
-        Runnable end = () -> {
-            timer.close();
-            threads.release();
-        };
-        return started(feed, target, config, kinds, listener, timer, callbacks, end, TICKER, RANDOM);
-    }
-
-    static Caller started(
-            HostFeed feed,
-            CallTarget target,
-            CallerConfig config,
-            Function<Throwable, FailureKind> kinds,
-            CallListener listener,
-            Scheduler timer,
-            Executor callbacks,
-            Runnable end,
-            LongSupplier nanos,
-            RandomGenerator random) {
-        Caller caller = new Caller(
-                isClosed ->
-                        CallerContext.of(target, config, kinds, listener, timer, callbacks, nanos, random, isClosed),
-                feed,
-                end);
-        caller.context.roster().catchUpWhile(feed::isCatchingUp);
-        feed.start(caller.context.roster());
-        caller.sweepLater();
-        return caller;
-    }
-
-    private Stream<HostRoster> rosters() {
-        return Stream.concat(Stream.of(context.roster()), values.followedRosters());
-    }
-
-    private void sweepLater() {
-        Duration pause =
-                context.config().ejection().map(EjectionConfig::interval).orElse(SWEEP);
-        nextSweep = context.timer().after(pause, () -> {
-            if (!closed) { // also ends the loop: a closed timer runs tasks immediately
-                List<HostRoster> rosters = rosters().toList();
-
-                context.pool().forgetGone(context.nanos().getAsLong());
-                Stream<List<TrackedHost>> peerGroups = Stream.concat(
-                        rosters.stream().flatMap(roster -> roster.peerGroups().stream()), values.sweep().stream());
-                if (context.pool().ejectOutliers(peerGroups.distinct().toList())) {
-                    rosters.forEach(HostRoster::ejectionsChanged);
-                }
-                sweepLater();
-            }
-        });
+        return new Caller(CallerRuntime.of(hosts, target, config));
     }
 
     /**
@@ -309,20 +193,7 @@ public final class Caller implements AutoCloseable {
      * @since 0.6.0
      */
     public boolean awaitReady(Duration timeout) throws InterruptedException {
-        long deadlineNanos = context.nanos().getAsLong() + Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
-        boolean needsValues = context.target() instanceof CallTarget.Selected selected
-                && !selected.selector().isComplete();
-        while (!closed) {
-            long leftNanos = Math.max(0, deadlineNanos - context.nanos().getAsLong());
-            Duration step = Duration.ofNanos(Math.min(leftNanos, READY_CHECK.toNanos()));
-            if (feed.awaitReady(step) && (needsValues || context.roster().awaitFirst(step))) {
-                return true;
-            }
-            if (leftNanos <= READY_CHECK.toNanos()) {
-                return false;
-            }
-        }
-        throw withStack(new CallRejected(CallRejected.Reason.CLOSED, "the caller is closed"));
+        return runtime.awaitReady(timeout);
     }
 
     // ------------------------------------------------------------ calls
@@ -337,12 +208,12 @@ public final class Caller implements AutoCloseable {
      *     ({@link FailureKind#ANSWERED}) or a bug in the application
      */
     public <T extends @Nullable Object> T call(Idempotency idempotency, HostCall<T> call) {
-        return call(context.config().timeout(), idempotency, call);
+        return call(runtime.context().config().timeout(), idempotency, call);
     }
 
     /** Makes a blocking call with its own timeout, typically what is left of an incoming request's deadline. */
     public <T extends @Nullable Object> T call(Duration timeout, Idempotency idempotency, HostCall<T> call) {
-        return callAt(ownDestination(), timeout, idempotency, call);
+        return runtime.callAt(runtime.ownDestination(), timeout, idempotency, call);
     }
 
     /**
@@ -353,68 +224,7 @@ public final class Caller implements AutoCloseable {
      */
     public <T extends @Nullable Object> T call(
             SparqlSelector selector, Duration timeout, Idempotency idempotency, HostCall<T> call) {
-        return callAt(values.destination(selector), timeout, idempotency, call);
-    }
-
-    Destination destinationOf(SparqlSelector selector) {
-        return values.destination(selector);
-    }
-
-    Destination ownDestination() {
-        if (!context.roster().hosts().known() && context.target() instanceof CallTarget.Selected selected) {
-            selected.selector().requireComplete();
-        }
-        feed.ownQueryCalled();
-        return context;
-    }
-
-    private <T extends @Nullable Object> T callAt(
-            Destination destination, Duration timeout, Idempotency idempotency, HostCall<T> call) {
-        Objects.requireNonNull(call, "call");
-        return callBlocking(
-                destination, timeout, idempotency, host -> CompletableFuture.completedFuture(call.on(host)));
-    }
-
-    /** @param call runs on this thread, and returns a stage that is already complete */
-    <T extends @Nullable Object> T callBlocking(
-            Destination destination, Duration timeout, Idempotency idempotency, AsyncHostCall<T> call) {
-        CallingThread thread = new CallingThread();
-        GuardedCall<T> guarded = new GuardedCall<>(context, destination, idempotency, timeout, call, thread, true);
-        CompletableFuture<T> result = guarded.start();
-        try {
-            thread.runUntil(result);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw withStack(guarded.interrupted(e));
-        }
-        return result(result);
-    }
-
-    private static <T extends @Nullable Object> T result(CompletableFuture<T> result) {
-        try {
-            return result.get();
-        } catch (ExecutionException e) {
-            throw withStack(unchecked(e.getCause()));
-        } catch (InterruptedException e) {
-            throw new IllegalStateException("interrupted while reading a completed future", e);
-        }
-    }
-
-    /** Leaves the application's own exceptions as they are, and so too the failure of a nested call. */
-    static RuntimeException withStack(RuntimeException error) {
-        return error instanceof CallFailure failure && failure.getStackTrace().length == 0
-                ? failure.withCurrentStack()
-                : error;
-    }
-
-    static RuntimeException unchecked(@Nullable Throwable cause) {
-        if (cause instanceof Error error) {
-            throw error;
-        }
-        if (cause == null) {
-            return new CallFailed("the call failed without a cause", null);
-        }
-        return cause instanceof RuntimeException known ? known : new CallFailed(cause);
+        return runtime.callAt(runtime.destinationOf(selector), timeout, idempotency, call);
     }
 
     /**
@@ -425,64 +235,45 @@ public final class Caller implements AutoCloseable {
      *     threads; it fails with the exceptions that {@link #call} throws
      */
     public <T extends @Nullable Object> CompletionStage<T> callAsync(Idempotency idempotency, AsyncHostCall<T> call) {
-        return callAsync(context.config().timeout(), idempotency, call);
+        return callAsync(runtime.context().config().timeout(), idempotency, call);
     }
 
     /** Makes a non-blocking call with its own timeout, typically what is left of an incoming request's deadline. */
     public <T extends @Nullable Object> CompletionStage<T> callAsync(
             Duration timeout, Idempotency idempotency, AsyncHostCall<T> call) {
-        return callAsyncAt(ownDestination(), timeout, idempotency, call);
+        return runtime.callAsyncAt(runtime.ownDestination(), timeout, idempotency, call);
     }
 
     /** The non-blocking form of {@link #call(SparqlSelector, Duration, Idempotency, HostCall)}. It throws at once if the selector cannot run. */
     public <T extends @Nullable Object> CompletionStage<T> callAsync(
             SparqlSelector selector, Duration timeout, Idempotency idempotency, AsyncHostCall<T> call) {
-        return callAsyncAt(values.destination(selector), timeout, idempotency, call);
-    }
-
-    private <T extends @Nullable Object> CompletionStage<T> callAsyncAt(
-            Destination destination, Duration timeout, Idempotency idempotency, AsyncHostCall<T> call) {
-        Objects.requireNonNull(call, "call");
-        return new GuardedCall<>(context, destination, idempotency, timeout, call, context.callTimer(), false).start();
-    }
-
-    CallerContext context() {
-        return context;
+        return runtime.callAsyncAt(runtime.destinationOf(selector), timeout, idempotency, call);
     }
 
     // ------------------------------------------------------------ monitoring
 
     /** Returns a snapshot of this caller's counters. */
     public CallCounters counters() {
-        return context.counters().snapshot();
+        return runtime.counters();
     }
 
     /** Returns a snapshot of the known hosts and their state. It has those that recent values select, but no backups. */
     public List<HostView> hosts() {
-        long now = context.nanos().getAsLong();
-        return Stream.concat(rosters().flatMap(roster -> roster.members().stream()), values.recentHosts().stream())
-                .distinct()
-                .map(host -> host.view(now))
-                .toList();
+        return runtime.hosts();
     }
 
     /** Stops watching and makes no further attempts. Attempts in flight run to completion. Idempotent. */
     @Override
     public void close() {
-        if (closed) {
-            return;
-        }
-        closed = true;
-        nextSweep.cancel(); // the timer's thread would wait for it
-        feed.close();
-        context.roster().close();
-        values.close();
-        context.bulkhead().ifPresent(Bulkhead::admitAll);
-        ended.complete(null);
+        runtime.close();
     }
 
     @Override
     public String toString() {
-        return "Caller[" + context.target() + "]";
+        return "Caller[" + runtime.context().target() + "]";
+    }
+
+    CallerRuntime runtime() {
+        return runtime;
     }
 }

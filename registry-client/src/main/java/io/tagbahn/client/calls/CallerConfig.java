@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.internal.config.Limits;
+import io.tagbahn.client.internal.config.Ranges;
 import io.tagbahn.model.Locality;
 import java.time.Duration;
 import java.util.Optional;
@@ -31,8 +33,8 @@ public record CallerConfig(
         boolean throttle) {
 
     public CallerConfig {
-        Limits.check("timeout", timeout, Limits.TIME_MIN, Limits.TIME_MAX);
-        attemptTimeout.ifPresent(each -> Limits.check("attemptTimeout", each, Limits.TIME_MIN, Limits.TIME_MAX));
+        Ranges.check("timeout", timeout, Limits.TIME_MIN, Limits.TIME_MAX);
+        attemptTimeout.ifPresent(each -> Ranges.check("attemptTimeout", each, Limits.TIME_MIN, Limits.TIME_MAX));
     }
 
     /** Returns a configuration with every protection enabled and a timeout of 1 s. */

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.annotation.Internal;
+
 /** The deadline passed before the call was sent. No host received it. */
 public final class DeadlineExceeded extends CallFailure {
 
-    DeadlineExceeded(String message) {
+    /** @hidden */
+    @Internal
+    public DeadlineExceeded(String message) {
         super(message, null);
     }
 }

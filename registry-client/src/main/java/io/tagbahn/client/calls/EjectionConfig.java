@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.internal.config.Limits;
+import io.tagbahn.client.internal.config.Ranges;
 import java.time.Duration;
 
 /**
@@ -11,8 +13,8 @@ import java.time.Duration;
  * @param callsMin calls that a host needs in the interval to be evaluated; 1 to 10,000, default 10
  * @param failureShareAbove ejects a host whose failure rate exceeds the weighted median by more than this; above 0 and at most
  *     1, default 0.3
- * @param latencyTimes ejects a host whose mean latency exceeds this multiple of the weighted median of equally near hosts; 1.1
- *     to 1,000, default 5
+ * @param latencyTimes ejects a host whose mean latency exceeds this multiple of the weighted median of equally near and equally
+ *     preferred hosts; 1.1 to 1,000, default 5
  * @param ejectFor base ejection time, multiplied by the number of consecutive ejections (up to 10); 10 ms to 1 h,
  *     default 5 s
  * @param shareMax maximum fraction of hosts ejected at once. Unless it is 0, one of two or more hosts may always be
@@ -29,12 +31,12 @@ public record EjectionConfig(
     private static final Duration LEAST = Duration.ofMillis(10);
 
     public EjectionConfig {
-        Limits.check("ejection.interval", interval, LEAST, Limits.TIME_MAX);
-        Limits.check("ejection.callsMin", callsMin, 1, 10_000);
-        Limits.check("ejection.failureShareAbove", failureShareAbove, Double.MIN_VALUE, 1);
-        Limits.check("ejection.latencyTimes", latencyTimes, 1.1, 1_000);
-        Limits.check("ejection.ejectFor", ejectFor, LEAST, Limits.TIME_MAX);
-        Limits.check("ejection.shareMax", shareMax, 0, 1);
+        Ranges.check("ejection.interval", interval, LEAST, Limits.TIME_MAX);
+        Ranges.check("ejection.callsMin", callsMin, 1, 10_000);
+        Ranges.check("ejection.failureShareAbove", failureShareAbove, Double.MIN_VALUE, 1);
+        Ranges.check("ejection.latencyTimes", latencyTimes, 1.1, 1_000);
+        Ranges.check("ejection.ejectFor", ejectFor, LEAST, Limits.TIME_MAX);
+        Ranges.check("ejection.shareMax", shareMax, 0, 1);
     }
 
     /** Returns the defaults, which are listed with the record's components. */

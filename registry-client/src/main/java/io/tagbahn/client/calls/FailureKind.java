@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.client.internal.calls.ConnectFailures;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OutcomeUnknown;
@@ -64,8 +66,13 @@ public enum FailureKind {
         return HOST_FAILED;
     }
 
-    /** Returns whether the call may be retried on another host. */
-    boolean mayGoElsewhere(Idempotency idempotency) {
+    /**
+     * Returns whether the call may be retried on another host.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean mayGoElsewhere(Idempotency idempotency) {
         return this == NOT_SENT || this == REJECTED || (this == HOST_FAILED && idempotency == Idempotency.IDEMPOTENT);
     }
 }

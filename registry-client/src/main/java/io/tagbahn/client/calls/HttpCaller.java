@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.ProviderRow;
+import io.tagbahn.client.internal.calls.CallerRuntime;
+import io.tagbahn.client.internal.calls.HttpCall;
+import io.tagbahn.client.internal.calls.HttpTransport;
+import io.tagbahn.client.internal.calls.HttpWarmUp;
+import io.tagbahn.client.internal.calls.ReadResponse;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.SparqlSelector;
 import java.net.http.HttpClient;
@@ -48,7 +54,7 @@ public final class HttpCaller implements AutoCloseable {
     private final Caller caller;
     private final HttpTransport transport;
 
-    HttpCaller(Caller caller, HttpTransport transport) {
+    private HttpCaller(Caller caller, HttpTransport transport) {
         this.caller = caller;
         this.transport = transport;
     }
@@ -72,7 +78,7 @@ public final class HttpCaller implements AutoCloseable {
     }
 
     private static HttpCaller start(Caller caller, HttpTransport transport) {
-        if (Caller.isEnabledInJdk(RETRY_PROPERTY) && !hasWarnedOfRetries.getAndSet(true)) {
+        if (CallerRuntime.isEnabledInJdk(RETRY_PROPERTY) && !hasWarnedOfRetries.getAndSet(true)) {
             log.warn("{} is set, so the JDK may execute a POST twice; remove that system property", RETRY_PROPERTY);
         }
         HttpWarmUp.runOnce();
@@ -97,7 +103,7 @@ public final class HttpCaller implements AutoCloseable {
      * @throws InvalidArgument if the caller's selector lacks a value
      */
     public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler) {
-        return new HttpCall<>(caller, transport, caller.ownDestination(), request, handler).send();
+        return new HttpCall<>(caller.runtime(), transport, caller.runtime().ownDestination(), request, handler).send();
     }
 
     /**
@@ -106,18 +112,35 @@ public final class HttpCaller implements AutoCloseable {
      * @throws InvalidArgument if the selector lacks a value, or the caller cannot run selectors
      */
     public <T> HttpResponse<T> send(SparqlSelector selector, HttpRequest request, BodyHandler<T> handler) {
-        return new HttpCall<>(caller, transport, caller.destinationOf(selector), request, handler).send();
+        return new HttpCall<>(caller.runtime(), transport, caller.runtime().destinationOf(selector), request, handler)
+                .send();
     }
 
     /** The non-blocking form of {@link #send(HttpRequest, BodyHandler)}. Cancelling the future abandons the request. */
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, BodyHandler<T> handler) {
-        return new HttpCall<>(caller, transport, caller.ownDestination(), request, handler).sendAsync();
+        return new HttpCall<>(caller.runtime(), transport, caller.runtime().ownDestination(), request, handler)
+                .sendAsync();
     }
 
     /** The non-blocking form of {@link #send(SparqlSelector, HttpRequest, BodyHandler)}. It throws at once if the selector cannot run. */
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(
             SparqlSelector selector, HttpRequest request, BodyHandler<T> handler) {
-        return new HttpCall<>(caller, transport, caller.destinationOf(selector), request, handler).sendAsync();
+        return new HttpCall<>(caller.runtime(), transport, caller.runtime().destinationOf(selector), request, handler)
+                .sendAsync();
+    }
+
+    /**
+     * Returns the row of the provider that has sent a response, also after a failover. It comes from the query, not from the provider's
+     * headers, and is empty if no selector has chosen the host.
+     *
+     * @throws IllegalArgumentException if no {@code HttpCaller} has returned the response
+     * @since 0.9.0
+     */
+    public static ProviderRow rowOf(HttpResponse<?> response) {
+        if (response instanceof ReadResponse<?> read) {
+            return read.row();
+        }
+        throw new IllegalArgumentException("the response must be one that an HttpCaller has returned");
     }
 
     /** Closes the caller. Requests in flight run to completion. Idempotent. */
@@ -129,6 +152,6 @@ public final class HttpCaller implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "HttpCaller[" + caller.context().target() + "]";
+        return "HttpCaller[" + caller.runtime().context().target() + "]";
     }
 }

@@ -2,11 +2,17 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.annotation.Internal;
-import io.tagbahn.client.HostRetention.Policy;
-import io.tagbahn.client.Ranking;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
-import io.tagbahn.client.Watches;
+import io.tagbahn.client.internal.calls.HostFeed;
+import io.tagbahn.client.internal.calls.HostList;
+import io.tagbahn.client.internal.calls.RankingListener;
+import io.tagbahn.client.internal.calls.RegistryFeed;
+import io.tagbahn.client.internal.hosts.HostRetention.Policy;
+import io.tagbahn.client.internal.hosts.Ranking;
+import io.tagbahn.client.internal.hosts.RefusedHosts;
+import io.tagbahn.client.internal.runtime.ClientEngine;
+import io.tagbahn.client.internal.runtime.CopyEngine;
 import io.tagbahn.concurrent.SerialExecutor;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegistryException;
@@ -54,17 +60,6 @@ public final class InstanceWatch implements AutoCloseable {
         default void failed(RegistryException why) {}
     }
 
-    /**
-     * A listener that also follows the backups. {@link #changed} is called even if only they have changed.
-     *
-     * @hidden
-     */
-    @Internal
-    public interface RankingListener extends Listener {
-        /** Called just before {@link #changed}, with the ranking that belongs to its list. */
-        void ranking(Ranking ranking);
-    }
-
     private final CallTarget target;
     private final RegistryFeed feed;
     private final Listener listener;
@@ -78,11 +73,11 @@ public final class InstanceWatch implements AutoCloseable {
 
     private volatile boolean closed;
 
-    private InstanceWatch(RegistryClient registry, RegistryFeed feed, CallTarget target, Listener listener) {
+    private InstanceWatch(ClientEngine registry, RegistryFeed feed, CallTarget target, Listener listener) {
         this.target = target;
         this.feed = feed;
         this.listener = Objects.requireNonNull(listener, "listener");
-        Executor callbacks = task -> registry.schedule(Duration.ZERO, task);
+        Executor callbacks = task -> registry.after(Duration.ZERO, task);
         Executor deliveries = new SerialExecutor(callbacks);
         feed.start(new HostFeed.Sink() {
             private boolean hasList;
@@ -147,7 +142,7 @@ public final class InstanceWatch implements AutoCloseable {
      * @throws io.tagbahn.model.InvalidArgument if a tag of the target is invalid
      */
     public static InstanceWatch of(RegistryClient registry, CallTarget target, Listener listener) {
-        return start(registry, target, listener, Policy.WATCH);
+        return start(registry.engine(), target, listener, Policy.WATCH);
     }
 
     /**
@@ -155,7 +150,7 @@ public final class InstanceWatch implements AutoCloseable {
      * The instances are still retained if the empty list is incomplete, or arrives within {@code kept.refillTime} after a failed request.
      */
     public static InstanceWatch trustingEmptyLists(RegistryClient registry, CallTarget target, Listener listener) {
-        return start(registry, target, listener, Policy.TRUSTING_WATCH);
+        return start(registry.engine(), target, listener, Policy.TRUSTING_WATCH);
     }
 
     /**
@@ -167,24 +162,24 @@ public final class InstanceWatch implements AutoCloseable {
      * @throws io.tagbahn.model.InvalidArgument if a selector lacks a value, or the copy's reasoner does not read the tags
      */
     public static InstanceWatch of(SemanticCopy copy, HostQuery query, Listener listener) {
-        return start(copy, query, listener, Policy.WATCH);
+        return start(copy.engine(), query, listener, Policy.WATCH);
     }
 
     /** Like {@link #trustingEmptyLists(RegistryClient, CallTarget, Listener)}, for the hosts that a copy selects. */
     public static InstanceWatch trustingEmptyLists(SemanticCopy copy, HostQuery query, Listener listener) {
-        return start(copy, query, listener, Policy.TRUSTING_WATCH);
+        return start(copy.engine(), query, listener, Policy.TRUSTING_WATCH);
     }
 
-    private static InstanceWatch start(SemanticCopy copy, HostQuery query, Listener listener, Policy policy) {
-        RegistryClient registry = Watches.clientOf(copy);
+    private static InstanceWatch start(CopyEngine copy, HostQuery query, Listener listener, Policy policy) {
+        ClientEngine registry = copy.client();
         RegistryFeed feed =
-                new RegistryFeed(copy, query, policy, Watches.raw(registry).refillTime());
+                new RegistryFeed(copy, query, policy, registry.config().kept().refillTime());
         return new InstanceWatch(registry, feed, RegistryFeed.targetOf(query), listener);
     }
 
-    private static InstanceWatch start(RegistryClient registry, CallTarget target, Listener listener, Policy policy) {
-        RegistryFeed feed =
-                new RegistryFeed(registry, target, policy, Watches.raw(registry).refillTime());
+    private static InstanceWatch start(ClientEngine registry, CallTarget target, Listener listener, Policy policy) {
+        RegistryFeed feed = new RegistryFeed(
+                registry, target, policy, registry.config().kept().refillTime());
         return new InstanceWatch(registry, feed, target, listener);
     }
 
@@ -205,6 +200,16 @@ public final class InstanceWatch implements AutoCloseable {
     @Internal
     public Ranking ranking() {
         return feed.delivered().map(HostList::ranking).orElse(Ranking.NONE);
+    }
+
+    /**
+     * Returns what the client knows about the hosts that have refused a connection.
+     *
+     * @hidden
+     */
+    @Internal
+    public RefusedHosts refusedHosts() {
+        return feed.refusedHosts();
     }
 
     /** Returns whether {@link #instances} may be out of date, as {@link io.tagbahn.model.Freshness#stale} does for a lookup. */

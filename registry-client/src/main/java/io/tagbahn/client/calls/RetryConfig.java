@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.internal.config.Limits;
+import io.tagbahn.client.internal.config.Ranges;
 import java.time.Duration;
 
 /**
@@ -19,11 +21,11 @@ public record RetryConfig(
     static final int ATTEMPTS_MAX = 16;
 
     public RetryConfig {
-        Limits.check("retry.attemptsMax", attemptsMax, 1, ATTEMPTS_MAX);
-        Limits.check("retry.backoffMin", backoffMin, Limits.TIME_MIN, Limits.TIME_MAX);
-        Limits.check("retry.backoffMax", backoffMax, backoffMin, Limits.TIME_MAX);
-        Limits.check("retry.budgetShare", budgetShare, 0, 1);
-        Limits.check("retry.budgetPerSecond", budgetPerSecond, 0, 100_000);
+        Ranges.check("retry.attemptsMax", attemptsMax, 1, ATTEMPTS_MAX);
+        Ranges.check("retry.backoffMin", backoffMin, Limits.TIME_MIN, Limits.TIME_MAX);
+        Ranges.check("retry.backoffMax", backoffMax, backoffMin, Limits.TIME_MAX);
+        Ranges.check("retry.budgetShare", budgetShare, 0, 1);
+        Ranges.check("retry.budgetPerSecond", budgetPerSecond, 0, 100_000);
     }
 
     /** Returns the defaults, which are listed with the record's components. */

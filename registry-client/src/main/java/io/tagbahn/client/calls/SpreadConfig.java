@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.internal.config.Limits;
+import io.tagbahn.client.internal.config.Ranges;
 import io.tagbahn.model.Locality;
 import java.time.Duration;
 
@@ -10,8 +12,8 @@ import java.time.Duration;
  *
  * @param choice the load-balancing algorithm; default {@link Choice#BALANCED}
  * @param here the caller's locality; {@link Locality#UNKNOWN} (the default) treats all hosts as equally near
- * @param spillOver whether calls go to more distant hosts when the nearest are at capacity; if false, the nearest take
- *     all calls; default true
+ * @param spillOver whether calls go to more distant hosts of the same provider and preference when they queue at the
+ *     nearest, and to any host when the nearest fail or reject them; if false, the nearest take all calls; default true
  * @param slowStart time for a new or returning host to ramp up to its full share; 0 to 1 h, default 10 s
  * @param keepWhenEmpty how long known hosts are retained if the registry returns an empty list, or may have forgotten
  *     some during an outage. It does not apply to a host that has deregistered or is drained; 0 to 1 h, default 30 s (one default lease)
@@ -31,8 +33,8 @@ public record SpreadConfig(
     }
 
     public SpreadConfig {
-        Limits.check("spread.slowStart", slowStart, Duration.ZERO, Limits.TIME_MAX);
-        Limits.check("spread.keepWhenEmpty", keepWhenEmpty, Duration.ZERO, Limits.TIME_MAX);
+        Ranges.check("spread.slowStart", slowStart, Duration.ZERO, Limits.TIME_MAX);
+        Ranges.check("spread.keepWhenEmpty", keepWhenEmpty, Duration.ZERO, Limits.TIME_MAX);
     }
 
     /** Returns the defaults, which are listed with the record's components. */

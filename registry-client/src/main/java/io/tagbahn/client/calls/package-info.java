@@ -5,12 +5,6 @@
  * <p>A {@link Caller} follows the instances ("hosts") that a {@link io.tagbahn.semantics.SparqlSelector} or a {@link CallTarget}
  * selects. It picks one for each attempt, and applies deadlines, retries and circuit breakers. Wrap it in an {@link HttpCaller} to
  * send HTTP requests. A call without a result throws a {@link CallFailure}. To feed your own load balancer, use {@link InstanceWatch}.
- *
- * <h2>Implementation</h2>
- *
- * <p>The circuit breaker, concurrency limit, outlier detector and host picker take time and randomness as inputs.
- * resilience4j is not used: a half-open permit that is never released blocks its breaker, and its decorators wrap a
- * single call, whereas this package needs a breaker and a bulkhead per host with one shared retry budget.
  */
 @NullMarked
 package io.tagbahn.client.calls;

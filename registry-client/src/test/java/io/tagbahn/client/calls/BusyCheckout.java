@@ -14,9 +14,14 @@ import io.tagbahn.semantics.SparqlSelector;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import java.lang.ref.Reference;
+import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,12 +29,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * A process that uses a quarter of its heap itself, and keeps calling the cheapest payment provider. Its arguments are the registry and
  * the number of copies, each with one caller. It prints whether it is ready, and then answers each line of its input with one line.
+ * With {@code -Dcache.percent}, its own data is a softly referenced cache of that size.
  */
 final class BusyCheckout {
 
     static final String SHOP = "https://shop.example/ns#";
 
     private static final int BLOCK_BYTES = 16 << 10;
+
+    private static final Set<String> FULL_COLLECTORS = Set.of("MarkSweepCompact", "PS MarkSweep", "G1 Old Generation");
 
     private final SparqlSelector cheapest = SparqlSelector.parse("PREFIX : <" + SHOP + ">" + """
             SELECT ?provider {
@@ -55,7 +63,8 @@ final class BusyCheckout {
     public static void main(String[] args) throws Exception {
         PrintStream answers = System.out;
         System.setOut(System.err);
-        byte[][] ownData = new byte[(int) (Runtime.getRuntime().maxMemory() / 4 / BLOCK_BYTES)][BLOCK_BYTES];
+        Integer cachePercent = Integer.getInteger("cache.percent");
+        Object ownData = cachePercent == null ? blocks(25) : new SoftReference<>(blocks(cachePercent));
         try {
             BusyCheckout checkout = new BusyCheckout(TestClients.connect(args[0]), Integer.parseInt(args[1]));
             var calls = Executors.newSingleThreadScheduledExecutor()
@@ -81,6 +90,11 @@ final class BusyCheckout {
             case "current" ->
                 copies.stream().allMatch(copy -> !copy.select(inEuros).mayBeIncomplete());
             case "free" -> freePercent();
+            case "old" -> oldGenerationPercent();
+            case "full" -> fullCollectionsDuringWork();
+            case "stale" ->
+                copies.stream()
+                        .allMatch(copy -> copy.select(inEuros).freshness().stale());
             default -> throw new IllegalArgumentException(question);
         };
     }
@@ -108,5 +122,37 @@ final class BusyCheckout {
         Runtime runtime = Runtime.getRuntime();
         runtime.gc();
         return 100 - 100 * (runtime.totalMemory() - runtime.freeMemory()) / runtime.maxMemory();
+    }
+
+    private static byte[][] blocks(int heapPercent) {
+        return new byte[(int) (Runtime.getRuntime().maxMemory() * heapPercent / 100 / BLOCK_BYTES)][BLOCK_BYTES];
+    }
+
+    /** Returns the live data as a part of the old generation. */
+    private static long oldGenerationPercent() {
+        long oldBytes = ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .mapToLong(pool -> pool.getUsage().getMax())
+                .max()
+                .orElseThrow();
+        Runtime runtime = Runtime.getRuntime();
+        runtime.gc();
+        return 100 * (runtime.totalMemory() - runtime.freeMemory()) / oldBytes;
+    }
+
+    /** Allocates five heaps of short-lived data, and returns how many full collections that took. */
+    private static long fullCollectionsDuringWork() {
+        long before = fullCollections();
+        for (long bytes = 0; bytes < 5 * Runtime.getRuntime().maxMemory(); ) {
+            bytes += (long) blocks(1).length * BLOCK_BYTES;
+        }
+        return fullCollections() - before;
+    }
+
+    private static long fullCollections() {
+        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .filter(collector -> FULL_COLLECTORS.contains(collector.getName()))
+                .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+                .sum();
     }
 }

@@ -20,7 +20,14 @@ final class CallerConfigTest {
                         new RetryConfig(3, Duration.ofMillis(10), Duration.ofSeconds(1), 0.2, 10),
                         Optional.of(new BulkheadConfig(256, 256, Duration.ofMillis(100), 64)),
                         Optional.of(new BreakerConfig(
-                                0.5, 20, 5, Duration.ofSeconds(10), Duration.ofSeconds(2), 2, Duration.ofSeconds(2))),
+                                0.5,
+                                20,
+                                5,
+                                Duration.ofSeconds(10),
+                                Duration.ofSeconds(2),
+                                2,
+                                Duration.ofSeconds(2),
+                                0.5)),
                         Optional.of(
                                 new EjectionConfig(Duration.ofSeconds(1), 10, 0.3, 5, Duration.ofSeconds(5), 1.0 / 3)),
                         new SpreadConfig(

@@ -33,15 +33,20 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Fills the namespace of a caller that runs in a process of its own, and prints how many tags fitted. {@code -Dcaller.heap=MiB} sets the
  * caller's heap, {@code -Dcaller.gc} its collector, and {@code -Dcaller.nodes} the number of nodes. Give those enough {@code -Dtest.heap}.
+ * {@code -Dcaller.java} names another Java home, {@code -Dcaller.collectors} lists the collectors that are compared, and {@code
+ * -Dcaller.hosts} sets the number of large hosts.
  */
 @org.junit.jupiter.api.Tag("extended")
 @Timeout(600)
@@ -117,12 +122,14 @@ final class CallerHeapTest {
     private final List<Process> processes = new ArrayList<>();
     private final List<LeaseRef> others = new ArrayList<>();
     private int tags;
+    private String collector = System.getProperty("caller.gc", "G1");
+    private Map<String, String> metadata = Map.of();
     private RegistryCluster cluster;
     private RegistryClient registry;
 
     @BeforeEach
     void start() {
-        cluster = RegistryCluster.start(folder, NODES);
+        cluster = RegistryCluster.start(folder, NODES, Map.of("limits.bytes", "64GiB"));
         registry = TestClients.connect(cluster.addresses());
         String taxonomy =
                 "PREFIX : <" + SHOP + "> :card-payment <http://www.w3.org/2000/01/rdf-schema#subClassOf> :payment .";
@@ -169,6 +176,70 @@ final class CallerHeapTest {
 
         assertThat(checkout.read()).isEqualTo("ready");
         assertThat(checkout.count("tags")).isEqualTo(description("acme", 2).size());
+    }
+
+    static Stream<String> collectors() {
+        return Stream.of(System.getProperty("caller.collectors", "Serial").split(",", -1));
+    }
+
+    @ParameterizedTest
+    @MethodSource("collectors")
+    void callerAtItsLimitCausesNoRunOfFullCollections(String name) throws IOException {
+        collector = name;
+        Checkout checkout = launch(1);
+        assertThat(checkout.read()).isEqualTo("ready");
+
+        int fitted = fillUntilRefused(checkout, Fill.STATEMENTS);
+
+        requireCalmHeap(checkout, fitted + " tags");
+    }
+
+    private void requireCalmHeap(Checkout checkout, String load) throws IOException {
+        // The Serial collector expects a burst of promotions to go on, until some collections have shown that it has
+        // ended.
+        int first = checkout.count("full");
+        int full = await().until(() -> checkout.count("full"), count -> count <= 3);
+        // While the caller tries again, it also holds a response.
+        int old = await().until(() -> checkout.count("old"), percent -> percent <= 75);
+        System.out.printf(
+                "%s, %s: %d and then %d full collections, %d %% of the old generation%n",
+                collector, load, first, full, old);
+        assertThat(checkout.count("failures")).isZero();
+    }
+
+    @Test
+    void cacheOfSoftReferencesLeavesRoomForTags() throws IOException {
+        add(Fill.DESCRIPTIONS, 2_200);
+
+        Checkout checkout = launch(1, "-Xmx256m", "-Dcache.percent=75");
+
+        assertThat(checkout.read()).isEqualTo("ready");
+        assertThat(checkout.ask("pay")).isEqualTo("[acme]");
+    }
+
+    @ParameterizedTest
+    @MethodSource("collectors")
+    void callerOutlivesLargeHosts(String name) throws IOException {
+        collector = name;
+        Checkout checkout = launch(1);
+        assertThat(checkout.read()).isEqualTo("ready");
+
+        metadata = Map.of("notes", "x".repeat(60_000));
+        int hosts = Integer.getInteger("caller.hosts", 1_500);
+        for (int i = 0; i < hosts; i++) {
+            others.add(register("other", description("other-" + i % 10, 100 + i % 10)));
+        }
+        metadata = Map.of();
+        await().until(() ->
+                checkout.ask("stale").equals("true") && !checkout.warnings().isEmpty());
+        requireCalmHeap(checkout, hosts + " large hosts");
+
+        register("globex", description("globex", 1));
+        await().atMost(RETRY_MAX).until(() -> checkout.ask("pay").equals("[globex]"));
+
+        others.forEach(registry::deregister);
+        await().atMost(RETRY_MAX).until(() -> checkout.ask("current").equals("true"));
+        assertThat(checkout.count("failures")).isZero();
     }
 
     private void fillRestartAndShrink(Fill fill, int copies) throws IOException {
@@ -267,25 +338,32 @@ final class CallerHeapTest {
         Instance instance = Instance.of(
                 new ServiceName(service), HostPort.parse("127.0.0." + (1 + id / 60_000) + ":" + (1 + id % 60_000)));
         LeaseGrant grant = registry.advertise(new RegisterRequest(
-                instance, own, Optional.of(Duration.ofHours(1)), RegisterMode.REPLACE, OptionalLong.empty()));
+                instance.withMetadata(metadata),
+                own,
+                Optional.of(Duration.ofHours(1)),
+                RegisterMode.REPLACE,
+                OptionalLong.empty()));
         return new LeaseRef(grant.instanceId(), grant.generation());
     }
 
-    private Checkout launch(int copies) throws IOException {
+    private Checkout launch(int copies, String... options) throws IOException {
         Path log = folder.resolve(processes.size() + ".log");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx" + HEAP_MIB + "m",
-                        "-XX:+Use" + System.getProperty("caller.gc", "G1") + "GC",
-                        "-XX:+ExitOnOutOfMemoryError",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        BusyCheckout.class.getName(),
-                        cluster.addresses(),
-                        String.valueOf(copies))
-                .redirectError(log.toFile())
-                .start();
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("caller.java", System.getProperty("java.home")), "bin", "java")
+                        .toString(),
+                "-Xmx" + HEAP_MIB + "m",
+                "-XX:+Use" + collector + "GC",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-XX:TieredStopAtLevel=1"));
+        command.addAll(List.of(options));
+        command.addAll(List.of(
+                "-cp",
+                System.getProperty("java.class.path"),
+                BusyCheckout.class.getName(),
+                cluster.addresses(),
+                String.valueOf(copies)));
+        Process process =
+                new ProcessBuilder(command).redirectError(log.toFile()).start();
         processes.add(process);
         return new Checkout(process, process.inputReader(UTF_8), log);
     }

@@ -3,6 +3,7 @@ package io.tagbahn.client.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.client.internal.calls.HttpRules;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

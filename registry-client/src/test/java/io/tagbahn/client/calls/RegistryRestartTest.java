@@ -4,9 +4,9 @@ package io.tagbahn.client.calls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tagbahn.client.HostRetention;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.TestClients;
+import io.tagbahn.client.internal.hosts.HostRetention;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;

@@ -2,7 +2,7 @@
 package io.tagbahn.server.access;
 
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.util.function.Supplier;
 
 /**
@@ -17,7 +17,7 @@ public interface Permission {
      * @return the caller with only the rules that grant this permission
      * @throws Unauthorized if the caller lacks the permission
      */
-    Principal check(Principal caller, Supplier<Closure> closure);
+    Principal check(Principal caller, Supplier<TermClosure> closure);
 
     /** Returns a permission that requires one rule to grant both this one and the other. */
     default Permission and(Permission other) {

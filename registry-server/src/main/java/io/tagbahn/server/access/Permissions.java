@@ -13,8 +13,8 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.description.DescriptionText;
+import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.description.DescriptionText;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -78,6 +78,9 @@ public final class Permissions {
 
     /** Permits following the catalog of entries. */
     public static final Permission READ_CATALOG = readAll("the catalog");
+
+    /** Permits reading or using a copy of a namespace's registrations that callers share. */
+    public static final Permission READ_COPY = readAll("a copy of the registry");
 
     /** Permits listing the persistent registrations for which {@link #mayExport} is true. */
     public static final Permission EXPORT = (caller, closure) ->
@@ -160,7 +163,7 @@ public final class Permissions {
      * @param objection says, for a message, what the limits do not allow
      */
     static Permission limited(
-            List<Scope> scopes, BiFunction<TokenLimits, Supplier<Closure>, Optional<String>> objection) {
+            List<Scope> scopes, BiFunction<TokenLimits, Supplier<TermClosure>, Optional<String>> objection) {
         return (caller, closure) -> caller.narrow(scopes, limits -> objection.apply(limits, closure));
     }
 
@@ -188,7 +191,7 @@ public final class Permissions {
     }
 
     /** Names and tags share one key space, so a lookup of a name also finds the tag with the same spelling. */
-    private static boolean isTagWithin(TokenLimits limits, String name, Supplier<Closure> closure) {
+    private static boolean isTagWithin(TokenLimits limits, String name, Supplier<TermClosure> closure) {
         return limits.tags().contains(name)
                 || (limits.isOfTags() && new TokenReach(limits, closure.get()).mayLookUp(Tag.parse(name)));
     }
@@ -245,7 +248,7 @@ public final class Permissions {
 
     /** Returns whether one of a token's limits allows a new registration of a service with these tags, under a suitable id. */
     public static boolean mayRegister(
-            List<TokenLimits> alternatives, Instance instance, List<Tag> tags, Supplier<Closure> closure) {
+            List<TokenLimits> alternatives, Instance instance, List<Tag> tags, Supplier<TermClosure> closure) {
         return alternatives.stream()
                 .anyMatch(limits -> limits.isNone()
                         || outside(limits, instance, tags, NEW_REGISTRATION, true, closure)
@@ -274,7 +277,7 @@ public final class Permissions {
     }
 
     /** Names, for a denial, the fewest limits that one of the caller's rules lacks for the tags. */
-    private static String tagAdvice(Principal caller, Instance instance, List<Tag> tags, Closure closure) {
+    private static String tagAdvice(Principal caller, Instance instance, List<Tag> tags, TermClosure closure) {
         return caller.limits(Scope.REGISTER).stream()
                 .filter(limits -> !limits.isNone()
                         && !isForeign(limits, instance.serviceName().value()))
@@ -322,7 +325,7 @@ public final class Permissions {
 
     /** Returns whether a stored registration is within the limits of a rule that lets the caller write. */
     public static boolean mayModify(
-            Principal caller, Instance stored, List<String> entries, long generation, Supplier<Closure> closure) {
+            Principal caller, Instance stored, List<String> entries, long generation, Supplier<TermClosure> closure) {
         // A caller that cannot write at all is denied when it tries, so its choice follows what it may read.
         List<Scope> scopes = WRITING.stream().anyMatch(caller::has) ? WRITING : READING;
         return scopes.stream()
@@ -335,7 +338,7 @@ public final class Permissions {
      * services gets only those, so that it can apply what it has exported and prunes nothing of others.
      */
     public static boolean mayExport(
-            Principal caller, Instance stored, List<String> entries, Supplier<Closure> closure) {
+            Principal caller, Instance stored, List<String> entries, Supplier<TermClosure> closure) {
         return !exportsOnlyItsOwn(caller)
                 || Stream.of(Scope.REGISTER, Scope.READ)
                         .allMatch(scope -> caller.limits(scope).stream()
@@ -344,7 +347,7 @@ public final class Permissions {
 
     /** Returns whether the caller may override a stored registration. */
     public static boolean mayOperate(
-            Principal caller, Instance stored, List<String> entries, long generation, Supplier<Closure> closure) {
+            Principal caller, Instance stored, List<String> entries, long generation, Supplier<TermClosure> closure) {
         return caller.limits(Scope.OPERATE).stream()
                 .anyMatch(limits -> isWithin(limits, stored, entries, generation, closure));
     }
@@ -367,7 +370,7 @@ public final class Permissions {
     }
 
     private static boolean isWithin(
-            TokenLimits limits, Instance stored, List<String> entries, long generation, Supplier<Closure> closure) {
+            TokenLimits limits, Instance stored, List<String> entries, long generation, Supplier<TermClosure> closure) {
         return limits.isNone()
                 || outside(limits, stored, entries.stream().map(Tag::parse).toList(), generation, true, closure)
                         .isEmpty();
@@ -413,7 +416,7 @@ public final class Permissions {
             List<Tag> tags,
             long generation,
             boolean areAll,
-            Supplier<Closure> closure) {
+            Supplier<TermClosure> closure) {
         String name = instance.serviceName().value();
         if (isForeign(limits, name)) {
             return Optional.of("'" + abbreviate(name) + "'");
@@ -458,14 +461,14 @@ public final class Permissions {
     }
 
     /** Returns whether a caller may see an entry (a tag or a service name) in a listing of entries. */
-    public static boolean mayRead(Principal caller, String entry, Supplier<Closure> closure) {
+    public static boolean mayRead(Principal caller, String entry, Supplier<TermClosure> closure) {
         return caller.isUnlimited(Scope.READ)
                 || caller.limits(Scope.READ).stream()
                         .anyMatch(limits -> new TokenReach(limits, closure.get()).mayLookUp(Tag.parse(entry)));
     }
 
     /** Returns a test of whether a caller may see that an instance of a given service has the entry. */
-    public static Predicate<String> mayReadOn(Principal caller, String entry, Closure closure) {
+    public static Predicate<String> mayReadOn(Principal caller, String entry, TermClosure closure) {
         if (caller.isUnlimited(Scope.READ)) {
             return service -> true;
         }
@@ -479,7 +482,7 @@ public final class Permissions {
     }
 
     /** Returns true if the caller may see every instance under a concept. A tag prefix does not cover narrower tags. */
-    public static boolean mayCount(Principal caller, Iri concept, Closure closure) {
+    public static boolean mayCount(Principal caller, Iri concept, TermClosure closure) {
         return caller.isUnlimited(Scope.READ)
                 || caller.limits(Scope.READ).stream()
                         .flatMap(limits -> limits.concepts().stream())

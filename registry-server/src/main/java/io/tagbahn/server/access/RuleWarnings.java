@@ -4,8 +4,8 @@ package io.tagbahn.server.access;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TokenLimits;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.Concepts;
+import io.tagbahn.semantics.internal.Concepts;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +41,7 @@ public final class RuleWarnings {
      * Warns of each former name, and of each concept that no ontology knows. That is no error, because its ontology may be
      * loaded later.
      */
-    public static List<String> ofConcepts(TokenLimits limits, Closure closure) {
+    public static List<String> ofConcepts(TokenLimits limits, TermClosure closure) {
         List<String> warnings = new ArrayList<>();
         for (Iri concept : limits.concepts()) {
             closure.concepts().deprecation(concept).ifPresent(warnings::add);
@@ -61,7 +61,7 @@ public final class RuleWarnings {
         return warnings;
     }
 
-    private static Optional<String> closest(Iri unknown, Closure closure) {
+    private static Optional<String> closest(Iri unknown, TermClosure closure) {
         Concepts concepts = closure.concepts();
         return closure.probablyMeant(unknown)
                 .map(concepts::nameOf)

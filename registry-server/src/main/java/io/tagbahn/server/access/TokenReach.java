@@ -9,8 +9,8 @@ import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TokenLimits;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.description.OwnedIri;
+import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.description.OwnedIri;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -39,15 +39,15 @@ final class TokenReach {
     private static final String URN = "urn:";
 
     private final TokenLimits limits;
-    private final Closure closure;
+    private final TermClosure closure;
     private final long generation;
 
-    TokenReach(TokenLimits limits, Closure closure) {
+    TokenReach(TokenLimits limits, TermClosure closure) {
         this(limits, closure, Permissions.NEW_REGISTRATION);
     }
 
     /** @param generation that of the registration to be checked, which is the time at which it was made */
-    TokenReach(TokenLimits limits, Closure closure, long generation) {
+    TokenReach(TokenLimits limits, TermClosure closure, long generation) {
         this.generation = generation;
         this.limits = limits;
         this.closure = closure;

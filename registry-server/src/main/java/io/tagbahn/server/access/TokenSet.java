@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -22,10 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** An immutable snapshot of the tokens that a node knows, including revoked ones. */
 public final class TokenSet {
 
-    /**
-     * How long revoked and expired tokens are retained. A node that rejoins with its old files after a longer absence
-     * would resurrect a revoked token.
-     */
+    /** How long revoked and expired tokens are listed, and retained at the least. */
     public static final Duration RETENTION = Duration.ofDays(90);
 
     public static final TokenSet EMPTY = new TokenSet(new TreeMap<>(), Map.of());
@@ -105,7 +103,7 @@ public final class TokenSet {
         return changed ? new TokenSet(next, principals) : this;
     }
 
-    /** Removes the tokens whose retention period has passed. Returns this set if there are none. */
+    /** Removes the tokens that can never be valid again, once their retention period has passed. Returns this set if there are none. */
     public TokenSet purge(Instant now) {
         TreeMap<String, Token> next = new TreeMap<>(tokens);
         next.values().removeIf(token -> isPurgeable(token, now));
@@ -113,12 +111,44 @@ public final class TokenSet {
     }
 
     /**
-     * Returns whether a token's retention period has passed. Also applied to tokens received from other nodes, so that
-     * replication does not restore a purged token.
+     * Returns whether a token is not needed any more. Also applied to tokens received from other nodes, so that replication does not
+     * restore a purged token.
+     *
+     * <p>A revocation is needed until its token expires, because an old data directory or snapshot may still have the token. That of a
+     * bootstrap token is always needed, because a deployment may add the same token again, with a new expiry.
      */
     public static boolean isPurgeable(Token token, Instant now) {
-        Instant before = now.minus(RETENTION);
-        return token.info().expires().filter(before::isAfter).isPresent()
-                || token.info().revoked().filter(before::isAfter).isPresent();
+        return isOld(token.info().expires(), now) && !isRevokedBootstrap(token);
+    }
+
+    /** Returns whether a token was revoked or has expired longer ago than the retention period. */
+    public static boolean isPastRetention(Token token, Instant now) {
+        return isOld(token.info().expires(), now) || isOld(token.info().revoked(), now);
+    }
+
+    /** Returns the revoked tokens that may make room for others, the oldest revocation first. All nodes agree on the order. */
+    public List<Token> evictable(Instant now) {
+        return tokens.values().stream()
+                .filter(token -> isOld(token.info().revoked(), now) && !isRevokedBootstrap(token))
+                .sorted(Comparator.comparing(token -> token.info().revoked().orElseThrow()))
+                .toList();
+    }
+
+    /** Removes tokens. Returns this set if none are given. */
+    public TokenSet without(Collection<Token> removed) {
+        if (removed.isEmpty()) {
+            return this;
+        }
+        TreeMap<String, Token> next = new TreeMap<>(tokens);
+        removed.forEach(token -> next.remove(token.id()));
+        return new TokenSet(next, principals);
+    }
+
+    private static boolean isOld(Optional<Instant> time, Instant now) {
+        return time.filter(now.minus(RETENTION)::isAfter).isPresent();
+    }
+
+    private static boolean isRevokedBootstrap(Token token) {
+        return token.info().revoked().isPresent() && token.info().createdBy().equals(Token.BOOTSTRAP);
     }
 }

@@ -2,7 +2,7 @@
 package io.tagbahn.server.cache;
 
 import io.tagbahn.model.Namespace;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.cluster.read.HotKeys;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.store.InstanceView;
@@ -31,7 +31,7 @@ public interface CacheableRead<T> {
     }
 
     /** Returns true if the result is not degraded, and is what a read in this view and closure normally returns. */
-    boolean isReusable(T result, ClusterView view, Closure closure);
+    boolean isReusable(T result, ClusterView view, TermClosure closure);
 
     /** Returns the nodes that supplied the result. */
     Set<String> nodes(T result);
@@ -39,7 +39,7 @@ public interface CacheableRead<T> {
     Namespace namespace();
 
     /** Returns the {@link Topics} of all changes that can affect the result. */
-    Collection<String> topics(T result, Closure closure);
+    Collection<String> topics(T result, TermClosure closure);
 
     /** Estimates the memory of this read and its result. */
     long bytes(T result);

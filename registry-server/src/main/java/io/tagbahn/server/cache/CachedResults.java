@@ -3,7 +3,7 @@ package io.tagbahn.server.cache;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.view.ClusterView;
@@ -42,14 +42,14 @@ final class CachedResults {
 
     private final ClusterContext context;
     private final ClusterView view;
-    private final Closure closure;
+    private final TermClosure closure;
     private final long bytesMax;
     private final ChangeStamps stamps;
     private final Confirmations confirmations;
     private final Cache<CacheableRead<?>, Entry<?>> entries;
 
     /** @param calls counts the confirmation calls */
-    CachedResults(Cluster cluster, ClusterView view, Closure closure, long bytesMax, LongAdder calls) {
+    CachedResults(Cluster cluster, ClusterView view, TermClosure closure, long bytesMax, LongAdder calls) {
         this.context = cluster.context();
         this.view = view;
         this.closure = closure;
@@ -64,7 +64,7 @@ final class CachedResults {
     }
 
     @SuppressWarnings("ReferenceEquality") // an equal view or closure may follow a different one
-    boolean isFor(ClusterView currentView, Closure currentClosure) {
+    boolean isFor(ClusterView currentView, TermClosure currentClosure) {
         return view == currentView && closure == currentClosure;
     }
 

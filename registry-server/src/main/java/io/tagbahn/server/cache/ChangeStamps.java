@@ -5,7 +5,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.protocol.LoggedChange;
 import java.util.Collection;
 import java.util.List;
@@ -22,11 +22,11 @@ import java.util.concurrent.atomic.AtomicLongArray;
 final class ChangeStamps {
     private static final int SLOT_BITS = 16;
 
-    private final Closure closure;
+    private final TermClosure closure;
     private final AtomicLong clock = new AtomicLong();
     private final AtomicLongArray stamps = new AtomicLongArray(1 << SLOT_BITS);
 
-    ChangeStamps(Closure closure) {
+    ChangeStamps(TermClosure closure) {
         this.closure = closure;
     }
 

@@ -3,7 +3,7 @@ package io.tagbahn.server.cache;
 
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.cluster.read.HotKeys;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.view.ClusterView;
@@ -34,7 +34,7 @@ record EntryRead(Namespace namespace, List<String> keys) implements CacheableRea
     }
 
     @Override
-    public boolean isReusable(LookupResult result, ClusterView view, Closure closure) {
+    public boolean isReusable(LookupResult result, ClusterView view, TermClosure closure) {
         return !result.degraded();
     }
 
@@ -44,7 +44,7 @@ record EntryRead(Namespace namespace, List<String> keys) implements CacheableRea
     }
 
     @Override
-    public Collection<String> topics(LookupResult result, Closure closure) {
+    public Collection<String> topics(LookupResult result, TermClosure closure) {
         return keys.stream().map(key -> StoreKeys.plain(key)).toList();
     }
 

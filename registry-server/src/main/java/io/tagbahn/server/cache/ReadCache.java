@@ -3,7 +3,7 @@ package io.tagbahn.server.cache;
 
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.cache.CachedResults.Entry;
 import io.tagbahn.server.cache.CachedResults.Part;
 import io.tagbahn.server.cluster.Cluster;
@@ -45,7 +45,7 @@ public final class ReadCache {
 
     private final Cluster cluster;
     private final ClusterContext context;
-    private final Supplier<Closure> closure;
+    private final Supplier<TermClosure> closure;
     private final long bytesMax;
     private final Doorkeeper doorkeeper = new Doorkeeper();
     private final LongAdder hits = new LongAdder();
@@ -57,7 +57,7 @@ public final class ReadCache {
     private long hitsChecked;
 
     /** @param closure supplies the closure that queries currently use */
-    public ReadCache(Cluster cluster, Supplier<Closure> closure, long bytesMax) {
+    public ReadCache(Cluster cluster, Supplier<TermClosure> closure, long bytesMax) {
         this.cluster = cluster;
         this.context = cluster.context();
         this.closure = closure;
@@ -186,7 +186,7 @@ public final class ReadCache {
 
     private synchronized CachedResults current() {
         ClusterView view = context.view();
-        Closure active = closure.get();
+        TermClosure active = closure.get();
         CachedResults current = results;
         if (current == null || !current.isFor(view, active)) {
             current = new CachedResults(cluster, view, active, bytesMax, confirmations);

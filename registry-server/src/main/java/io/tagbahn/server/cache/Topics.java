@@ -5,9 +5,10 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,7 @@ public final class Topics {
 
     private Topics() {}
 
-    public static Set<String> of(MatchQuery query, Closure closure) {
+    public static Set<String> of(MatchQuery query, TermClosure closure) {
         Set<String> topics = new HashSet<>();
         for (TagPattern pattern : closure.concepts().resolveOrNothing(query.pattern())) {
             Optional<Iri> term = term(pattern);
@@ -43,19 +44,19 @@ public final class Topics {
                 closure.termsAnswered(term.get()).forEach(broader -> topics.add(MENTIONS + broader));
             }
         }
-        return topics;
+        return Collections.unmodifiableSet(topics);
     }
 
-    public static List<String> of(Tag tag, Closure closure) {
+    public static List<String> of(Tag tag, TermClosure closure) {
         List<String> topics = new ArrayList<>(List.of(ANY_TAG));
         addTopics(tag, closure, topics);
         closure.plainNames().terms(tag.spelling()).forEach(term -> addTopics(term, closure, topics));
         return topics;
     }
 
-    private static void addTopics(Tag tag, Closure closure, List<String> topics) {
+    private static void addTopics(Tag tag, TermClosure closure, List<String> topics) {
         closure.termsAnswered(tag).forEach(term -> topics.add(NARROWER_THAN + term));
-        Closure.termsOf(tag).forEach(term -> topics.add(MENTIONS + term));
+        TermClosure.termsOf(tag).forEach(term -> topics.add(MENTIONS + term));
     }
 
     /** Picks one term of the pattern that every matching tag must match. */

@@ -6,7 +6,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Origin.Family;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Where;
-import io.tagbahn.semantics.SelectionReport;
+import io.tagbahn.semantics.internal.SelectionReport;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -213,8 +213,10 @@ public final class CallerLog {
         SelectionReport selection = values.fit(caller, delivery.report(), hasRow);
         record.accept(selection, delivery.services());
         if (!selection.question().equals(delivery.report().question())) {
-            values.fitTerms(caller, delivery.report(), isDefined, hasRow)
-                    .ifPresent(terms -> record.accept(terms, List.of()));
+            // Other IRIs, such as those of customers, cannot be removed, and would use up the rows.
+            delivery.report().terms().stream()
+                    .filter(isDefined)
+                    .forEach(term -> record.accept(values.fitTerm(caller, delivery.report(), term, hasRow), List.of()));
         }
     }
 

@@ -155,7 +155,7 @@ public record Ledger(long startMillis, List<Part> parts, Map<Namespace, Long> dr
         }
         return "The lookups that node " + part.node() + " served before " + time + " are unknown, because it "
                 + (part.run() == UNRECORDED
-                        ? "ran an earlier release or has lost its record."
+                        ? "has lost its record."
                         : "went away without handing them over, or has lost its record.");
     }
 

@@ -8,17 +8,19 @@ import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Scope;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.Concepts;
-import io.tagbahn.semantics.HostGroup;
-import io.tagbahn.semantics.SelectionReport;
-import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.internal.Concepts;
+import io.tagbahn.semantics.internal.HostGroup;
+import io.tagbahn.semantics.internal.SelectionReport;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.inference.QueryForecast;
+import io.tagbahn.server.protocol.StatementText;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -31,6 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -62,7 +65,7 @@ public final class Replay {
         ForeignView ANY = (query, closure, principal) -> true;
 
         /** @throws io.tagbahn.model.InvalidArgument if the API rejects the query */
-        boolean answers(RecordedQuery query, Closure closure, Principal principal);
+        boolean answers(RecordedQuery query, TermClosure closure, Principal principal);
 
         /** Returns the virtual addresses that the instance has registered. */
         default List<String> vips() {
@@ -89,7 +92,7 @@ public final class Replay {
         }
     }
 
-    private record View(Namespace namespace, Closure closure) {}
+    private record View(Namespace namespace, TermClosure closure) {}
 
     private final boolean hasFilters;
     private final boolean hasVips;
@@ -199,7 +202,7 @@ public final class Replay {
     }
 
     /** Returns true if the caller can call an instance of a group that its query has matched. */
-    public boolean getsCalls(int group, RecordedQuery query, Closure closure, Principal principal) {
+    public boolean getsCalls(int group, RecordedQuery query, TermClosure closure, Principal principal) {
         Members all = members.get(group);
         return hasFilters
                 ? all.instances.stream()
@@ -208,9 +211,25 @@ public final class Replay {
                 : all.proxy.instance().canTakeCalls();
     }
 
-    private static boolean passes(Member member, RecordedQuery query, Closure closure, Principal principal) {
+    private static boolean passes(Member member, RecordedQuery query, TermClosure closure, Principal principal) {
         return query.selector().where().accepts(member.instance())
                 && (!hasForeignFilter(query) || member.foreign().answers(query.base(), closure, principal));
+    }
+
+    /** Returns true if an instance of any namespace has a tag. */
+    public boolean isRegisteredTag(String tag) {
+        return byEntry.keySet().stream()
+                .flatMapToInt(namespace -> get(byEntry, namespace, tag))
+                .anyMatch(group -> group(group).tags().contains(tag));
+    }
+
+    /** Returns the service names and tags of all namespaces. */
+    public Set<String> entries() {
+        return byEntry.size() == 1
+                ? entries(byEntry.keySet().iterator().next())
+                : byEntry.values().stream()
+                        .flatMap(groups -> groups.keySet().stream())
+                        .collect(Collectors.toSet());
     }
 
     /** Returns the service names and tags of a namespace. */
@@ -231,7 +250,7 @@ public final class Replay {
             RecordedQuery query,
             MeaningSince since,
             Namespace namespace,
-            Closure closure,
+            TermClosure closure,
             Principal principal,
             Set<Standing> standings) {
         if (query instanceof RecordedQuery.AtPort named) {
@@ -261,7 +280,7 @@ public final class Replay {
 
     /** Returns the groups that the {@code not} terms of a query exclude in one namespace. */
     public BitSet excluded(
-            InstanceQuery query, MeaningSince since, Namespace namespace, Closure closure, Principal principal) {
+            InstanceQuery query, MeaningSince since, Namespace namespace, TermClosure closure, Principal principal) {
         return setOf(numbers(
                 forecast(new View(namespace, closure), principal, group -> true).excluded(query, since)));
     }
@@ -295,29 +314,30 @@ public final class Replay {
 
     private IntStream unfiltered(RecordedQuery query, View view, Principal principal) {
         IntPredicate isVisible = group -> isVisible(group(group), view.closure(), principal);
-        if (query instanceof RecordedQuery.Entries exact) {
-            return exact.entries().stream().flatMapToInt(entry -> under(view, principal, entry));
-        } else if (query instanceof RecordedQuery.Inferred inferred) {
-            return selected(inferred.report(), view, principal);
-        } else if (query instanceof RecordedQuery.DnsLabel dns) {
-            return dns.resolve(view.closure().concepts()).stream()
-                    .flatMapToInt(concept ->
-                            numbers(forecast(view, principal, group -> true).matches(concept, MeaningSince.NOW)));
-        } else if (query instanceof RecordedQuery.Service service) {
-            return get(byFoldedService, view.namespace(), folded(service.name()))
-                    .filter(group -> service.anyCase() || group(group).service().equals(service.name()))
-                    .filter(isVisible);
-        } else if (query instanceof RecordedQuery.ConsulName consul) {
-            return serviceOrConcept(consul.name(), view, principal);
-        } else if (query instanceof RecordedQuery.EurekaVip vip) {
-            return IntStream.concat(
-                            serviceOrConcept(vip.name(), view, principal),
-                            get(byFoldedVip, view.namespace(), vip.name()))
-                    .distinct();
-        }
-        return IntStream.range(0, groups.size())
-                .filter(group -> group(group).namespace().equals(view.namespace()))
-                .filter(isVisible);
+        return switch (query) {
+            case RecordedQuery.Entries exact ->
+                exact.entries().stream().flatMapToInt(entry -> under(view, principal, entry));
+            case RecordedQuery.Inferred inferred -> selected(inferred.report(), view, principal);
+            case RecordedQuery.DnsLabel dns ->
+                dns.resolve(view.closure().concepts()).stream()
+                        .flatMapToInt(concept ->
+                                numbers(forecast(view, principal, group -> true).matches(concept, MeaningSince.NOW)));
+            case RecordedQuery.Service service ->
+                get(byFoldedService, view.namespace(), folded(service.name()))
+                        .filter(group ->
+                                service.anyCase() || group(group).service().equals(service.name()))
+                        .filter(isVisible);
+            case RecordedQuery.ConsulName consul -> serviceOrConcept(consul.name(), view, principal);
+            case RecordedQuery.EurekaVip vip ->
+                IntStream.concat(
+                                serviceOrConcept(vip.name(), view, principal),
+                                get(byFoldedVip, view.namespace(), vip.name()))
+                        .distinct();
+            default ->
+                IntStream.range(0, groups.size())
+                        .filter(group -> group(group).namespace().equals(view.namespace()))
+                        .filter(isVisible);
+        };
     }
 
     /** A caller's reasoner sees only the fallbacks that its token may list, and may know a concept that the registry does not. */
@@ -333,6 +353,11 @@ public final class Replay {
                         .isEmpty())
                 .flatMap(query -> forecast(view, principal, group -> true).matches(query, MeaningSince.NOW));
         return IntStream.concat(reported, numbers(ofConcept));
+    }
+
+    /** Returns the groups of any standing that one entry of a caller's report stands for. */
+    public IntStream reported(String entry, Namespace namespace, TermClosure closure, Principal principal) {
+        return reported(new View(namespace, closure), principal.withoutFallback(), entry);
     }
 
     private IntStream reported(View view, Principal lister, String entry) {
@@ -370,13 +395,13 @@ public final class Replay {
     }
 
     /** Returns true if a caller may see a group's instances, by their service name or by a tag. */
-    public static boolean isVisible(Group group, Closure closure, Principal principal) {
+    public static boolean isVisible(Group group, TermClosure closure, Principal principal) {
         return Permissions.mayReadOn(principal, group.service(), closure).test(group.service())
                 || !visibleTags(group, closure, principal).isEmpty();
     }
 
     /** Returns the tags of a group that a caller may see. */
-    public static List<String> visibleTags(Group group, Closure closure, Principal principal) {
+    public static List<String> visibleTags(Group group, TermClosure closure, Principal principal) {
         return group.tags().stream()
                 .filter(tag -> Permissions.mayReadOn(principal, tag, closure).test(group.service()))
                 .toList();
@@ -392,19 +417,22 @@ public final class Replay {
     }
 
     private QueryForecast forecast(View view, Principal principal, IntPredicate isCandidate) {
-        TagIndex index = indexes.computeIfAbsent(
-                view,
-                first -> TagIndex.of(
-                        view.closure(),
-                        byEntry.getOrDefault(view.namespace(), Map.of()).keySet().stream()
-                                .map(Tag::parse)
-                                .toList()));
+        TagIndex index = indexes.computeIfAbsent(view, this::index);
         return new QueryForecast(
                 index,
                 entry -> under(view, principal, entry)
                         .filter(isCandidate)
                         .mapToObj(this::proxy)
                         .toList());
+    }
+
+    /** The entries are in canonical spelling, so the index can share their strings. */
+    private TagIndex index(View view) {
+        Set<String> entries = entries(view.namespace());
+        List<String> semantic = entries.stream()
+                .filter(entry -> StatementText.isStatement(entry, 0) || !(Tag.parse(entry) instanceof ServiceName))
+                .toList();
+        return TagIndex.empty(view.closure()).withSpellings(semantic, List.of()).withNames(entries::contains);
     }
 
     private static boolean has(Group group, String entry) {

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Selects rows of the record. A node of an earlier release applies only the namespaces and the time.
+ * Selects rows of the record.
  *
  * @param namespaces empty for all
  * @param sinceMillis if present, only the rows that were seen since then

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.callers;
 
+import static io.tagbahn.semantics.internal.SelectionReport.Question.OTHER_VALUES;
+
 import io.tagbahn.model.Namespace;
-import io.tagbahn.semantics.SelectionReport;
-import io.tagbahn.semantics.description.JudgedDescriptions;
+import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.semantics.internal.SelectionReport;
+import io.tagbahn.semantics.internal.description.JudgedDescriptions;
+import io.tagbahn.semantics.internal.description.OwnedIri;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,29 +15,29 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Limits the rows that one caller's query takes with its different values. The first values get a row each. Later ones share a row if they
  * select the same providers, and in the end if they have the same best provider. A shared row can only make a change look less safe.
  *
- * <p>A shared selection has the terms of only its last values, so each set of the ontologies' terms also gets a row, which selects nothing. Thread-safe.
+ * <p>A shared selection has the terms of only its last values, so each of the ontologies' terms also gets a row, which selects nothing. Thread-safe.
  */
 public final class ValueRows {
 
     /** The rows for single values, and again the rows for whole selections. */
     static final int ROWS_MAX = 100;
 
-    /** The rows for sets of terms. One further row stands for all terms. */
-    static final int TERM_ROWS_MAX = 1_000;
+    /** The rows for single terms, including those of the query itself. One further row stands for all terms. */
+    static final int TERM_ROWS_MAX = 1_000 + SelectionReport.ENTRIES_MAX;
 
     /** Once a query has too many values, a row makes room after this time without use. */
     private static final Duration RETENTION = Duration.ofDays(1);
-
-    private static final String OTHER_VALUES = "(other values)";
 
     /** The rows that count against one limit. */
     private record Query(CallerIdentity caller, long id, boolean hasOnlyTerms) {}
@@ -74,26 +78,18 @@ public final class ValueRows {
                 : share(report, report.tags().stream().limit(1).toList());
     }
 
-    /**
-     * Returns the form in which the terms of a report are recorded if its selection is shared.
-     *
-     * @param isDefined tests whether an ontology has a term. Other IRIs, such as those of customers, cannot be removed, and would use up the rows.
-     */
-    Optional<SelectionReport> fitTerms(
-            CallerIdentity caller,
-            SelectionReport report,
-            Predicate<String> isDefined,
-            Predicate<SelectionReport> hasRow) {
+    /** Returns the form in which one term of a report is recorded if its selection is shared. */
+    SelectionReport fitTerm(
+            CallerIdentity caller, SelectionReport report, String term, Predicate<SelectionReport> hasRow) {
         int rows = counts.getOrDefault(new Query(caller, report.question().id(), /* hasOnlyTerms= */ true), 0);
-        return onlyTerms(report, report.terms().stream().filter(isDefined).toList())
-                .flatMap(listed -> rows < TERM_ROWS_MAX || hasRow.test(listed)
-                        ? Optional.of(listed)
-                        : onlyTerms(report, SelectionReport.ALL_TERMS));
+        SelectionReport single = onlyTerms(report, List.of(term));
+        return rows < TERM_ROWS_MAX || hasRow.test(single) ? single : onlyTerms(report, SelectionReport.ALL_TERMS);
     }
 
     /**
      * Drops the selections that a {@linkplain SelectionReport.Question#CUTOFF cutoff} has outdated, but keeps their terms. No other report can replace a shared row, or the row of a value that
-     * its copy has forgotten. A query with few values has neither, so its cutoff is dropped instead.
+     * its copy has forgotten. A query with few values has neither, so its cutoff is dropped instead. It then outdates only
+     * the hidden values that an upgraded caller seems to have reported again.
      */
     public static List<RecordedLookup> withoutOutdated(List<RecordedLookup> reports) {
         record Asker(
@@ -121,20 +117,49 @@ public final class ValueRows {
                     .max()
                     .orElse(Long.MIN_VALUE);
             for (RecordedLookup row : rows) {
-                if (hasManyValues
-                        ? row.answeredMillis() >= cutoffMillis
-                        : !questionOf(row).isCutoff()) {
-                    current.add(row);
-                } else {
+                boolean isBeforeCutoff = row.answeredMillis() < cutoffMillis;
+                if (hasManyValues && isBeforeCutoff) {
                     withoutSelection(row).ifPresent(current::add);
+                } else if (hasManyValues
+                        || !(questionOf(row).isCutoff() || (isBeforeCutoff && hasSuccessor(row, rows, cutoffMillis)))) {
+                    current.add(row);
                 }
             }
         }
         return current;
     }
 
+    /** An upgraded caller reports a hidden value under a new id, so only the selections show whether it is still in use. */
+    private static boolean hasSuccessor(RecordedLookup row, List<RecordedLookup> rows, long cutoffMillis) {
+        return questionOf(row).hidesValues()
+                && rows.stream()
+                        .filter(later -> later.answeredMillis() >= cutoffMillis)
+                        .map(ValueRows::reportOf)
+                        .anyMatch(later -> !later.tags().isEmpty() && mayHaveSameValues(reportOf(row), later));
+    }
+
+    /** Returns false if the values that are shown differ, or if the reports disagree on a description that both have judged. */
+    private static boolean mayHaveSameValues(SelectionReport earlier, SelectionReport later) {
+        String[] words = earlier.question().values().split("[ =]", -1);
+        String[] laterWords = later.question().values().split("[ =]", -1);
+        return words.length <= laterWords.length
+                && IntStream.range(0, words.length)
+                        .allMatch(i -> words[i].equals(SparqlSelector.HIDDEN) || words[i].equals(laterWords[i]))
+                && !rejectsAnyOf(earlier, later)
+                && !rejectsAnyOf(later, earlier);
+    }
+
+    private static boolean rejectsAnyOf(SelectionReport report, SelectionReport other) {
+        Set<String> selected = Set.copyOf(report.tags());
+        return other.tags().stream()
+                .filter(tag ->
+                        !selected.contains(tag) && OwnedIri.subjectOf(tag).isPresent())
+                .anyMatch(tag -> !report.judged().lacksAnyOf(List.of(tag)));
+    }
+
     private static Optional<RecordedLookup> withoutSelection(RecordedLookup row) {
-        return onlyTerms(reportOf(row), reportOf(row).terms())
+        return Optional.of(onlyTerms(reportOf(row), reportOf(row).terms()))
+                .filter(report -> !report.terms().isEmpty())
                 .map(terms -> new RecordedLookup(
                         row.caller(),
                         new RecordedQuery.Inferred(terms, row.answeredMillis()),
@@ -158,19 +183,16 @@ public final class ValueRows {
         return ((RecordedQuery.Inferred) row.query()).report();
     }
 
-    /** Returns whether a row stands for a set of terms, and so finds nothing even if its caller does. */
-    static boolean hasOnlyTerms(RecordedQuery query) {
+    /** Returns whether a row stands only for terms, and so finds nothing even if its caller does. */
+    public static boolean hasOnlyTerms(RecordedQuery query) {
         return query instanceof RecordedQuery.Inferred inferred
                 && inferred.report().question().values().equals(OTHER_VALUES)
                 && inferred.report().tags().isEmpty()
                 && inferred.report().judged().equals(JudgedDescriptions.NOT_READ);
     }
 
-    private static Optional<SelectionReport> onlyTerms(SelectionReport report, List<String> terms) {
-        return terms.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new SelectionReport(
-                        shared(report, "terms " + terms), List.of(), terms, JudgedDescriptions.NOT_READ));
+    private static SelectionReport onlyTerms(SelectionReport report, List<String> terms) {
+        return new SelectionReport(shared(report, "terms " + terms), List.of(), terms, JudgedDescriptions.NOT_READ);
     }
 
     private static SelectionReport share(SelectionReport report, List<String> tags) {

@@ -6,8 +6,8 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.ServiceSummary;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.Concepts;
+import io.tagbahn.semantics.internal.Concepts;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import java.time.Duration;
@@ -18,21 +18,25 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /** The services of a namespace, lost ones included, with the concepts that they offer, as one caller may see them. */
 public final class ServiceInventory {
 
     private final Principal caller;
-    private final Closure closure;
+    private final TermClosure closure;
     private final DegradedReason ofClosure;
     private final ServiceList services;
     private final ConceptCensus.Counts counts;
     private final Map<String, Set<String>> lostTerms = new HashMap<>();
 
+    /** Most services share their broader concepts. */
+    private final Map<Iri, List<Iri>> parents = new ConcurrentHashMap<>();
+
     public ServiceInventory(
             Principal caller,
-            Closure closure,
+            TermClosure closure,
             DegradedReason ofClosure,
             ServiceList services,
             ConceptCensus.Counts counts) {
@@ -79,7 +83,9 @@ public final class ServiceInventory {
     /** Returns those of {@link #conceptsOf} below which the service offers no other, sorted by IRI. */
     public List<Iri> narrowestConceptsOf(ServiceSummary service) {
         Set<Iri> offered = conceptsOf(service);
-        List.copyOf(offered).forEach(concept -> concepts().parents(concept).forEach(offered::remove));
+        List.copyOf(offered)
+                .forEach(concept ->
+                        parents.computeIfAbsent(concept, concepts()::parents).forEach(offered::remove));
         return offered.stream().sorted(Comparator.comparing(Iri::value)).toList();
     }
 

@@ -54,7 +54,7 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
     public enum Log {
         /** Added and removed entries. */
         ENTRIES,
-        /** Added and removed entries that are plain names. An earlier release serves {@link #ENTRIES} instead. */
+        /** Added and removed entries that are plain names. */
         NAMES,
         /** All changes that affect lookup results. */
         TOUCHES,
@@ -211,6 +211,7 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
     }
 
     /** Removes a reader that has stopped waiting. */
+    @SuppressWarnings("ReferenceEquality") // compares identities
     public void forget(CompletionStage<Boolean> one) {
         synchronized (waiting) {
             waiting.removeIf(each -> each == one);

@@ -16,6 +16,7 @@ import io.tagbahn.server.cluster.ownership.LinkMonitor;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.ownership.StateTransfer;
 import io.tagbahn.server.cluster.ownership.VoterStore;
+import io.tagbahn.server.cluster.read.AddressReuse;
 import io.tagbahn.server.cluster.read.CatalogReader;
 import io.tagbahn.server.cluster.read.ChangeFeed;
 import io.tagbahn.server.cluster.read.EntryListing;
@@ -44,10 +45,12 @@ import io.tagbahn.server.cluster.replica.PeerConnections;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.Isolation;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.write.LeaseExpiry;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.IsolationMarking;
 import io.tagbahn.server.protocol.LeaseEventFilter;
 import io.tagbahn.server.protocol.OntologyVersion;
 import io.tagbahn.server.protocol.OperatorOverride;
@@ -70,7 +73,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -106,6 +108,7 @@ public final class Cluster implements AutoCloseable {
     private final LinkMonitor links;
     private final HedgeDelay hedgeDelay = new HedgeDelay();
     private final HotKeys hotKeys;
+    private final AddressReuse addressReuse;
 
     /**
      * Wires the parts. Nothing runs until {@link #start}.
@@ -146,6 +149,7 @@ public final class Cluster implements AutoCloseable {
         this.peers = new Replicas(replica, connections);
         this.context =
                 new ClusterContext(ownership, local, peers, config, timer, ticker, new Jitter(random.nextLong()));
+        this.addressReuse = new AddressReuse(context, timer);
         CopyTransfer transfer = new CopyTransfer(config.copyBytesMax());
         this.coordinator = new WriteCoordinator(context, hints, transfer, hybridClock);
         this.overrides = new OverrideRepair(context, now);
@@ -184,6 +188,7 @@ public final class Cluster implements AutoCloseable {
                 () -> conditions.stream().filter(BooleanSupplier::getAsBoolean).count() == conditions.size());
         overrides.start();
         persistent.start();
+        coordinator.start();
         handoff.start();
         links.start();
         antiEntropy.start();
@@ -226,7 +231,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns true if this is the only node and its local store can answer every query completely. */
     public boolean isAlone() {
-        return view().isAlone() && !mayLackInstances();
+        return view().isAlone() && !mayLackInstances() && isolation().isNone();
     }
 
     /** See {@link Ownership#isRecovering}. */
@@ -234,7 +239,11 @@ public final class Cluster implements AutoCloseable {
         return ownership.isRecovering();
     }
 
-    /** Returns true while every result of this node is incomplete, whichever nodes respond. */
+    public Isolation isolation() {
+        return ownership.isolation();
+    }
+
+    /** Returns true while every read is incomplete, whichever nodes respond. {@link #isolation} marks further results. */
     public boolean mayLackInstances() {
         return ownership.isDegraded() || ownership.isStale();
     }
@@ -354,12 +363,13 @@ public final class Cluster implements AutoCloseable {
 
     private CompletionStage<LookupResult> find(
             List<String> entries, Set<String> preferred, ClusterView queried, long deadlineNanos) {
-        return HedgedLookup.of(entries, preferred, queried, peers, timer, hedgeDelay, hotKeys, ticker, deadlineNanos);
+        Set<String> first = isolation().prefer(preferred, queried);
+        return HedgedLookup.of(entries, first, queried, peers, timer, hedgeDelay, hotKeys, ticker, deadlineNanos);
     }
 
     /** Lists up to {@code limit} entries with a prefix, in order, starting after a given entry. */
     public CompletionStage<EntryPage> list(String prefix, Optional<String> after, int limit, long deadlineNanos) {
-        return new EntryListing(view(), peers, prefix, after, limit, deadlineNanos).page(listings);
+        return new EntryListing(view(), isolation(), peers, prefix, after, limit, deadlineNanos).page(listings);
     }
 
     /** Returns the executor for listings of entries. */
@@ -367,10 +377,20 @@ public final class Cluster implements AutoCloseable {
         return listings;
     }
 
-    /** Lists up to {@code limit} selected records of a namespace from a cursor, ordered by bucket and instance id. */
     public CompletionStage<RecordList> select(
             Namespace namespace, InstanceSelector selector, ScanCursor from, int limit, long deadlineNanos) {
-        return new RecordReader(ownership, peers)
+        return select(namespace, selector, IsolationMarking.MARKED, from, limit, deadlineNanos);
+    }
+
+    /** Lists up to {@code limit} selected records of a namespace from a cursor, ordered by bucket and instance id. */
+    public CompletionStage<RecordList> select(
+            Namespace namespace,
+            InstanceSelector selector,
+            IsolationMarking marking,
+            ScanCursor from,
+            int limit,
+            long deadlineNanos) {
+        return new RecordReader(ownership, peers, marking)
                 .select(namespace, selector, Optional.empty(), from, limit, deadlineNanos);
     }
 
@@ -379,6 +399,10 @@ public final class Cluster implements AutoCloseable {
             Namespace namespace, Optional<RecordFilter> filter, ScanCursor from, int limit, long deadlineNanos) {
         return new RecordReader(ownership, peers)
                 .select(namespace, InstanceSelector.ALL, filter, from, limit, deadlineNanos);
+    }
+
+    public AddressReuse addressReuse() {
+        return addressReuse;
     }
 
     /** Reads instances from all their homes. */
@@ -391,9 +415,13 @@ public final class Cluster implements AutoCloseable {
         return new RecordReader(ownership, peers).page(from, limit, deadlineNanos);
     }
 
-    /** Returns a counter of the instances of all services in a namespace. */
     public ServiceCensus census(Namespace namespace, long deadlineNanos) {
-        return new ServiceCensus(ownership, peers, namespace, deadlineNanos);
+        return census(namespace, IsolationMarking.MARKED, deadlineNanos);
+    }
+
+    /** Returns a counter of the instances of all services in a namespace. */
+    public ServiceCensus census(Namespace namespace, IsolationMarking marking, long deadlineNanos) {
+        return new ServiceCensus(ownership, peers, namespace, marking, deadlineNanos);
     }
 
     /** See {@link LostInstances#read}. */
@@ -466,12 +494,8 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns those of the instances that were deregistered or are not {@code UP}. See {@link WithdrawnInstances}. */
     public CompletionStage<List<InstanceId>> withdrawn(
-            List<InstanceId> ids,
-            Predicate<Change.RecordCopy> visible,
-            Predicate<InstanceId> visibleId,
-            boolean ignoresChecks,
-            long deadlineNanos) {
-        return WithdrawnInstances.among(ids, visible, visibleId, ignoresChecks, view(), peers, deadlineNanos);
+            List<InstanceId> ids, WithdrawnInstances.Criteria criteria, long deadlineNanos) {
+        return WithdrawnInstances.among(ids, criteria, context, deadlineNanos);
     }
 
     /** Returns a reader of the additions and removals of entries in the whole cluster. */

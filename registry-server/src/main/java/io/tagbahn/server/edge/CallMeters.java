@@ -44,18 +44,14 @@ public final class CallMeters {
 
         /** Classifies an error. */
         public static Outcome of(Throwable error) {
-            if (error instanceof NoPeersAvailable || error instanceof NotFound) {
-                return NOT_FOUND;
-            } else if (error instanceof InvalidArgument || error instanceof InvalidServiceName) {
-                return INVALID;
-            } else if (error instanceof StaleGeneration) {
-                return STALE;
-            } else if (error instanceof Unauthorized) {
-                return UNAUTHORIZED;
-            } else if (error instanceof NotReady) {
-                return NOT_READY;
-            }
-            return error instanceof Overloaded ? OVERLOADED : FAILED;
+            return switch (error) {
+                case NoPeersAvailable _, NotFound _ -> NOT_FOUND;
+                case InvalidArgument _, InvalidServiceName _ -> INVALID;
+                case StaleGeneration _ -> STALE;
+                case Unauthorized _ -> UNAUTHORIZED;
+                case NotReady _ -> NOT_READY;
+                default -> error instanceof Overloaded ? OVERLOADED : FAILED;
+            };
         }
     }
 

@@ -227,16 +227,14 @@ final class MachineDriver {
     private void execute(List<Effect> effects, @Nullable CompletableFuture<byte[]> response) {
         boolean changed = false;
         for (Effect effect : effects) {
-            if (effect instanceof Effect.Send send) {
-                addresses
-                        .of(send.to(), ticker.getAsLong())
-                        .ifPresent(to -> port.send(to, cipher.seal(send.datagram())));
-            } else if (effect instanceof Effect.Reply reply && response != null) {
-                response.complete(reply.message());
-            } else if (effect instanceof Effect.Changed || effect instanceof Effect.Forgotten) {
-                changed = true;
-            } else {
-                changed |= execute(effect);
+            switch (effect) {
+                case Effect.Send send ->
+                    addresses
+                            .of(send.to(), ticker.getAsLong())
+                            .ifPresent(to -> port.send(to, cipher.seal(send.datagram())));
+                case Effect.Reply reply when response != null -> response.complete(reply.message());
+                case Effect.Changed _, Effect.Forgotten _ -> changed = true;
+                default -> changed |= execute(effect);
             }
         }
         port.flush();

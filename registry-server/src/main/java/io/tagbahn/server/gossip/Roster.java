@@ -45,9 +45,10 @@ public final class Roster {
         return stage.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns this node's gossip metadata: its stage, its commit, its settings and the state of its connections. */
+    /** Returns this node's gossip metadata: its stage, its release and commit, its settings and the state of its connections. */
     public synchronized Map<String, String> ownMetadata() {
         Map<String, String> metadata = new HashMap<>(Map.of(STAGE, encode(stage), SETTINGS, settings.digests()));
+        metadata.put(ReleaseCheck.KEY, Release.CURRENT.toString());
         metadata.putAll(links.format());
         self.commit().ifPresent(commit -> metadata.put(COMMIT, commit));
         settings.replicas().ifPresent(replicas -> metadata.put(REPLICAS, ReplicaPlan.formatNumber(replicas)));

@@ -7,7 +7,7 @@ import io.tagbahn.model.Scope;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.Where;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.QueryText;
@@ -46,8 +46,14 @@ final class CallerImpact {
             MeaningSince since,
             String label) {}
 
-    /** @param request that of any of the callers */
-    private record Callers(Comparison.Request request, List<String> names) {}
+    /**
+     * @param request that of any of the callers
+     * @param dependent the callers that have no other hosts than those that the request finds
+     */
+    private record Callers(Comparison.Request request, List<String> names, List<String> dependent) {}
+
+    /** The report of a caller that infers, and the request for the hosts that it selects. */
+    record Selection(RecordedLookup row, Comparison.Request request) {}
 
     /** What a watch and its row in the record have in common. */
     private record Watched(Namespace namespace, Class<?> type, List<String> terms, Selector selector) {
@@ -62,7 +68,7 @@ final class CallerImpact {
     private final Map<Key, Callers> watches = new LinkedHashMap<>();
     private final Map<Key, Callers> lookups = new LinkedHashMap<>();
     private final List<OpenWatch> countedWatches = new ArrayList<>();
-    private final List<RecordedLookup> inferring = new ArrayList<>();
+    private final List<Selection> inferring = new ArrayList<>();
 
     CallerImpact(List<OpenWatch> open, List<RecordedLookup> recorded, Reviewer reviewer) {
         Map<Watched, List<CallerIdentity>> watchers = recorded.stream()
@@ -91,6 +97,7 @@ final class CallerImpact {
                                     holder.in(watch.namespace()),
                                     watch.target().since()),
                             WatchText.query(watch.target()),
+                            names,
                             names));
         }
         for (RecordedLookup lookup : recorded) {
@@ -107,7 +114,10 @@ final class CallerImpact {
                         caller.fallback() ? reviewer.lookupOrder(caller.namespace()) : List.of(caller.namespace());
                 RecordedQuery query = lookup.query();
                 if (query instanceof RecordedQuery.Inferred inferred) {
-                    inferring.add(lookup);
+                    inferring.add(new Selection(
+                            lookup,
+                            new Comparison.Request(
+                                    query, namespaces, holder.in(caller.namespace()), MeaningSince.NOW)));
                     // The reported tags would hide that the concept no longer finds them.
                     query = inferred.concept().isPresent() ? inferred.concept().get() : query;
                 }
@@ -115,7 +125,8 @@ final class CallerImpact {
                         lookups,
                         new Comparison.Request(query, namespaces, holder.in(caller.namespace()), MeaningSince.NOW),
                         caller.api().toString(),
-                        List.of(caller.label()));
+                        List.of(caller.label()),
+                        lookup.query() instanceof RecordedQuery.Inferred ? List.of() : List.of(caller.label()));
             }
         }
     }
@@ -148,7 +159,7 @@ final class CallerImpact {
     }
 
     /** Returns the reports of the callers who count. */
-    List<RecordedLookup> inferring() {
+    List<Selection> inferring() {
         return inferring;
     }
 
@@ -157,12 +168,18 @@ final class CallerImpact {
         return countedWatches;
     }
 
-    private static void add(Map<Key, Callers> all, Comparison.Request request, String label, List<String> names) {
+    private static void add(
+            Map<Key, Callers> all,
+            Comparison.Request request,
+            String label,
+            List<String> names,
+            List<String> dependent) {
         Key key = new Key(
                 request.query(), request.namespaces(), request.holder().limits(Scope.READ), request.since(), label);
-        all.computeIfAbsent(key, first -> new Callers(request, new ArrayList<>(1)))
-                .names()
-                .addAll(names);
+        Callers callers =
+                all.computeIfAbsent(key, first -> new Callers(request, new ArrayList<>(1), new ArrayList<>(1)));
+        callers.names().addAll(names);
+        callers.dependent().addAll(dependent);
     }
 
     List<RecordedQuery> queries() {
@@ -177,9 +194,11 @@ final class CallerImpact {
         List<Broken> broken = new ArrayList<>();
         try {
             watches.forEach(
-                    (key, callers) -> ofWatch(key.label(), callers, comparison).ifPresent(changes::add));
-            lookups.forEach((key, callers) ->
-                    ofLookup(key.label(), callers, comparison, broken).ifPresent(changes::add));
+                    (key, callers) -> ofWatch(key.label(), callers, compare(callers, comparison, findings), comparison)
+                            .ifPresent(changes::add));
+            lookups.forEach((key, callers) -> ofLookup(
+                            key.label(), callers, compare(callers, comparison, findings), comparison, broken)
+                    .ifPresent(changes::add));
         } finally {
             changes.sort(
                     Comparator.comparing((Change change) -> change.namespace().orElse(""))
@@ -189,10 +208,25 @@ final class CallerImpact {
         return broken;
     }
 
+    /** Returns how the callers' result changes, and notes the harm if it has no host left. */
+    private static Difference compare(Callers callers, Comparison comparison, Findings findings) {
+        Comparison.Request request = callers.request();
+        Difference difference = comparison.compare(request);
+        if (difference.losesLastHost() && !callers.dependent().isEmpty()) {
+            String query = new QueryText(comparison.before().concepts()).of(request.query());
+            findings.addHarm(request.namespaces().get(0), lastHostLost(query, Names.of(callers.dependent())));
+        }
+        return difference;
+    }
+
+    static String lastHostLost(String query, Names callers) {
+        return "The query " + query + " of " + callers.phrase("caller", "callers") + " loses its last host.";
+    }
+
     // ------------------------------------------------------------ watches
 
-    private static Optional<Change> ofWatch(String query, Callers callers, Comparison comparison) {
-        Difference difference = comparison.compare(callers.request());
+    private static Optional<Change> ofWatch(
+            String query, Callers callers, Difference difference, Comparison comparison) {
         if (difference.isNone()) {
             return Optional.empty();
         }
@@ -231,9 +265,9 @@ final class CallerImpact {
 
     // ------------------------------------------------------------ lookups
 
-    private static Optional<Change> ofLookup(String api, Callers callers, Comparison comparison, List<Broken> broken) {
+    private static Optional<Change> ofLookup(
+            String api, Callers callers, Difference difference, Comparison comparison, List<Broken> broken) {
         Comparison.Request request = callers.request();
-        Difference difference = comparison.compare(request);
         Map<String, Set<String>> dropped =
                 request.query() instanceof RecordedQuery.Everything listing && listing.withConcepts()
                         ? namesDropped(request, comparison)
@@ -295,7 +329,7 @@ final class CallerImpact {
         return dropped;
     }
 
-    private static List<String> namesShown(Replay.Group group, Closure closure, Principal reader) {
+    private static List<String> namesShown(Replay.Group group, TermClosure closure, Principal reader) {
         return closure.concepts().shortNamesOffered(group.service(), Replay.visibleTags(group, closure, reader));
     }
 

@@ -5,10 +5,12 @@ import io.tagbahn.model.Availability;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Selector;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Where;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.Concepts;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.internal.Concepts;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
@@ -48,13 +50,13 @@ final class Comparison {
     private static final Answer UNRESOLVED = new Answer(new BitSet(), Optional.of("a name in it no longer resolves"));
 
     private final Replay replay;
-    private final Closure before;
-    private final Closure after;
+    private final TermClosure before;
+    private final TermClosure after;
     private final Runnable checkDeadline;
     private final boolean areAllAvailable;
 
     /** @param replay has all instances */
-    Comparison(Replay replay, Closure before, Closure after, Runnable checkDeadline) {
+    Comparison(Replay replay, TermClosure before, TermClosure after, Runnable checkDeadline) {
         this.replay = replay;
         this.before = before;
         this.after = after;
@@ -66,11 +68,11 @@ final class Comparison {
         return replay;
     }
 
-    Closure before() {
+    TermClosure before() {
         return before;
     }
 
-    Closure after() {
+    TermClosure after() {
         return after;
     }
 
@@ -117,7 +119,37 @@ final class Comparison {
                 gained,
                 admitted,
                 lostServices(lost, next.groups(), request.query().selector().where()),
-                servicesOnlyIn(gained, old.groups()));
+                servicesOnlyIn(gained, old.groups()),
+                hasHost(old.groups(), request) && !hasHost(next.groups(), request));
+    }
+
+    private boolean hasHost(BitSet groups, Request request) {
+        return groups.stream()
+                .anyMatch(group ->
+                        replay.getsCalls(group, request.query().selector().where()));
+    }
+
+    /**
+     * Returns true if every host of a selection leaves all the concepts by which its caller selects, and no other host enters one. The
+     * registry cannot run the selection, but it then knows that nothing remains for it.
+     */
+    boolean strands(Request selection, List<MatchQuery> concepts) {
+        BitSet selected = foundToday(selection);
+        BitSet old = new BitSet();
+        BitSet next = new BitSet();
+        for (MatchQuery concept : concepts) {
+            checkDeadline();
+            Request request = new Request(
+                    new RecordedQuery.Semantic(concept, Selector.NONE),
+                    selection.namespaces(),
+                    selection.holder(),
+                    selection.since());
+            old.or(answer(request, before, ALL).groups());
+            next.or(answer(request, after, ALL).groups());
+        }
+        return hasHost(selected, selection)
+                && !hasHost(Difference.without(selected, Difference.without(old, next)), selection)
+                && !hasHost(Difference.without(next, old), selection);
     }
 
     /** A service of the same name in another namespace is another service, and instances of weight 0 replace no others. */
@@ -173,7 +205,7 @@ final class Comparison {
         return answer(request, before, ALL).groups();
     }
 
-    private Answer answer(Request request, Closure closure, Set<Standing> standings) {
+    private Answer answer(Request request, TermClosure closure, Set<Standing> standings) {
         try {
             request.query().permission().check(request.holder(), () -> closure);
             if (request.since().equals(MeaningSince.NOW) && !resolves(request.query(), closure.concepts())) {
@@ -196,7 +228,7 @@ final class Comparison {
                 || label.resolve(concepts).isPresent();
     }
 
-    private BitSet found(Request request, Closure closure, Set<Standing> standings) {
+    private BitSet found(Request request, TermClosure closure, Set<Standing> standings) {
         Function<Namespace, BitSet> matches = namespace ->
                 replay.matches(request.query(), request.since(), namespace, closure, request.holder(), standings);
         List<Namespace> namespaces = request.namespaces();

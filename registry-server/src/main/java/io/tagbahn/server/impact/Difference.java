@@ -13,6 +13,7 @@ import java.util.Set;
  * @param admitted the gained groups that the question excludes today
  * @param lostServices the services of which it finds no instance any longer, or only instances of weight 0
  * @param gainedServices the services of which it finds no instance today
+ * @param losesLastHost whether it finds an instance to call today, and none afterwards
  */
 record Difference(
         Optional<String> failure,
@@ -20,9 +21,10 @@ record Difference(
         BitSet gained,
         BitSet admitted,
         Set<String> lostServices,
-        Set<String> gainedServices) {
+        Set<String> gainedServices,
+        boolean losesLastHost) {
     static final Difference NONE =
-            new Difference(Optional.empty(), new BitSet(), new BitSet(), new BitSet(), Set.of(), Set.of());
+            new Difference(Optional.empty(), new BitSet(), new BitSet(), new BitSet(), Set.of(), Set.of(), false);
 
     boolean isNone() {
         return failure.isEmpty() && lost.isEmpty() && gained.isEmpty();
@@ -39,7 +41,8 @@ record Difference(
                 union(gained, other.gained),
                 union(admitted, other.admitted),
                 losing,
-                gaining);
+                gaining,
+                losesLastHost || other.losesLastHost);
     }
 
     private static Set<String> union(Set<String> some, Set<String> others) {

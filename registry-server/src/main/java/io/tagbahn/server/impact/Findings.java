@@ -21,6 +21,7 @@ final class Findings {
 
     static final int CHANGES_MAX = 200;
     static final int CHARS_MAX = 512 << 10;
+    private static final int HARMS_MAX = 3;
 
     /** Causes come before their consequences. */
     private static final List<String> KINDS = List.of(
@@ -40,8 +41,9 @@ final class Findings {
     private final Predicate<Namespace> isReadable;
     private final Map<Section, List<Change>> sections =
             new TreeMap<>(Comparator.comparing((Section section) -> !section.breaking())
-                    .thenComparing(section -> KINDS.indexOf(section.kind())));
+                    .thenComparingInt(section -> KINDS.indexOf(section.kind())));
     private final Set<String> gaps = new LinkedHashSet<>();
+    private final Set<String> harms = new LinkedHashSet<>();
     private boolean breaking;
     private boolean hasLosses;
     private int visible;
@@ -71,6 +73,29 @@ final class Findings {
         }
     }
 
+    /** Notes a change as a harm. */
+    void addHarm(Change change) {
+        change.namespace()
+                .ifPresentOrElse(
+                        name -> addHarm(new Namespace(name), change.summary()), () -> addHarm(change.summary()));
+    }
+
+    /** Notes, as a sentence, a harm in a namespace. */
+    void addHarm(Namespace namespace, String harm) {
+        if (!shows(namespace)) {
+            addHarm("It harms callers or services in a namespace that you may not read.");
+        } else {
+            addHarm(namespace.equals(Namespace.DEFAULT) ? harm : "[" + namespace + "] " + harm);
+        }
+    }
+
+    /** Notes, as a sentence, a harm that belongs to no namespace. */
+    void addHarm(String harm) {
+        if (harms.size() < HARMS_MAX) {
+            harms.add(harm);
+        }
+    }
+
     /** Returns true if a name no longer gives an answer that it gives today, whether or not a caller is known to ask. */
     boolean hasLosses() {
         return hasLosses;
@@ -81,7 +106,7 @@ final class Findings {
         gaps.add(gap);
     }
 
-    OntologyImpact report() {
+    Assessment report() {
         List<Change> changes = new ArrayList<>();
         long chars = 0;
         for (Change change : sections.values().stream()
@@ -93,8 +118,10 @@ final class Findings {
                 changes.add(change);
             }
         }
-        return new OntologyImpact(
-                breaking || !gaps.isEmpty(), changes, visible - changes.size(), hidden, List.copyOf(gaps));
+        return new Assessment(
+                new OntologyImpact(
+                        breaking || !gaps.isEmpty(), changes, visible - changes.size(), hidden, List.copyOf(gaps)),
+                List.copyOf(harms));
     }
 
     private static long chars(Change change) {

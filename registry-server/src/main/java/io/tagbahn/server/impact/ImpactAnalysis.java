@@ -3,16 +3,14 @@ package io.tagbahn.server.impact;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
-import io.tagbahn.model.OntologyImpact;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Scope;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.ConceptHistory;
-import io.tagbahn.semantics.DefinitionChange;
+import io.tagbahn.semantics.internal.ConceptHistory;
+import io.tagbahn.semantics.internal.DefinitionChange;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.callers.ClusterLookups;
 import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.watch.ClusterWatches;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -23,8 +21,8 @@ public final class ImpactAnalysis {
     /** The version of the change under review: later than any other, and earlier than a lookup's. */
     private static final long VERSION = Long.MAX_VALUE - 1;
 
-    private final Closure before;
-    private final Closure after;
+    private final TermClosure before;
+    private final TermClosure after;
     private final ClusterWatches open;
     private final Reviewer reviewer;
     private final Runnable checkDeadline;
@@ -35,8 +33,8 @@ public final class ImpactAnalysis {
 
     /** @param checkDeadline is called between steps, and ends the analysis by throwing {@link Overloaded} */
     public ImpactAnalysis(
-            Closure before,
-            Closure after,
+            TermClosure before,
+            TermClosure after,
             ClusterWatches open,
             ClusterLookups recorded,
             Reviewer reviewer,
@@ -73,13 +71,9 @@ public final class ImpactAnalysis {
     }
 
     /** @param documents adds the triples of the ontologies, if a caller that infers needs them */
-    public OntologyImpact report(Consumer<DefinitionChange> documents) {
+    public Assessment report(Consumer<DefinitionChange> documents) {
         try {
-            Set<String> entries = new HashSet<>();
-            replay.groups().stream()
-                    .map(Replay.Group::namespace)
-                    .distinct()
-                    .forEach(namespace -> entries.addAll(replay.entries(namespace)));
+            Set<String> entries = replay.entries();
             Comparison comparison = new Comparison(replay, before, withHistory(entries), checkDeadline);
             ConceptUsers users = new ConceptUsers(
                     before.concepts(), lookups.countedWatches(), lookups.report(comparison, findings), reviewer);
@@ -98,7 +92,7 @@ public final class ImpactAnalysis {
     }
 
     /** Returns the new closure with the history as it will be once the change is recorded. Only watches and tokens consult it. */
-    private Closure withHistory(Set<String> entries) {
+    private TermClosure withHistory(Set<String> entries) {
         if (open.watches().isEmpty() && reviewer.tokens().isEmpty()) {
             return after;
         }

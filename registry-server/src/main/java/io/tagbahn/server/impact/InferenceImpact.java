@@ -6,26 +6,30 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.OntologyImpact.Change;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.DefinitionChange;
-import io.tagbahn.semantics.DefinitionChange.Side;
+import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.SelectionReport;
+import io.tagbahn.semantics.internal.DefinitionChange;
+import io.tagbahn.semantics.internal.DefinitionChange.Side;
+import io.tagbahn.semantics.internal.SelectionReport;
+import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.QueryText;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.ValueRows;
+import io.tagbahn.server.impact.CallerImpact.Selection;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reports the callers that infer from a definition that changes. The registry cannot tell what they would select afterwards. */
@@ -34,12 +38,20 @@ final class InferenceImpact {
     /** What a verdict depends on. */
     private record Terms(Optional<MatchQuery> concept, List<String> ofRules) {}
 
+    /** The rows of one query of one caller. */
+    private record Asker(CallerIdentity caller, long query) {
+        static Asker of(RecordedLookup row) {
+            return new Asker(row.caller(), ValueRows.questionOf(row).id());
+        }
+    }
+
     /** The rows of one change. The query is without its values, because a caller can bind new ones for every call. */
     private record Dependency(Namespace namespace, String query, String cause) {}
 
     private final Comparison comparison;
     private final Set<String> entries;
     private final Consumer<DefinitionChange> documents;
+    private final Map<String, Iri> conceptsBefore = new HashMap<>();
 
     /** @param entries the registered tags and service names of all namespaces */
     InferenceImpact(Comparison comparison, Set<String> entries, Consumer<DefinitionChange> documents) {
@@ -48,18 +60,22 @@ final class InferenceImpact {
         this.documents = documents;
     }
 
-    void report(List<RecordedLookup> rows, Findings findings) {
-        Map<Terms, List<RecordedLookup>> byTerms =
-                new HashMap<>(rows.stream().collect(Collectors.groupingBy(InferenceImpact::termsOf)));
+    void report(List<Selection> selections, Findings findings) {
+        Map<Terms, List<Selection>> byTerms = groupByTerms(selections);
         byTerms.remove(new Terms(Optional.empty(), List.of())); // these callers have their own ontologies
         if (byTerms.isEmpty()) {
             return;
         }
         Function<Terms, Optional<String>> judge = readDefinitions();
+        ConceptImpact.defined(comparison.before().concepts())
+                .forEach(concept -> conceptsBefore.put(concept.value(), concept));
         QueryText texts = new QueryText(comparison.before().concepts());
         Map<Dependency, List<RecordedLookup>> affected = new HashMap<>();
         byTerms.forEach((terms, alike) -> judge.apply(terms).ifPresent(cause -> {
-            for (RecordedLookup row : alike) {
+            for (Selection selection : alike) {
+                RecordedLookup row = selection.row();
+                harm(selection, termsOf(row), withoutValues(row, texts))
+                        .ifPresent(harm -> findings.addHarm(row.caller().namespace(), harm));
                 var dependency = new Dependency(row.caller().namespace(), withoutValues(row, texts), cause);
                 affected.computeIfAbsent(dependency, first -> new ArrayList<>()).add(row);
             }
@@ -68,6 +84,50 @@ final class InferenceImpact {
                 .map(entry -> change(entry.getKey(), entry.getValue(), texts))
                 .sorted(Comparator.comparing(Change::summary))
                 .forEach(findings::add);
+    }
+
+    /** The terms that a query has recorded singly are judged together, because a change may concern how two of them relate. */
+    private static Map<Terms, List<Selection>> groupByTerms(List<Selection> selections) {
+        Map<Terms, List<Selection>> byTerms = new HashMap<>();
+        Map<Asker, List<Selection>> single = new HashMap<>();
+        for (Selection selection : selections) {
+            RecordedLookup row = selection.row();
+            if (ValueRows.hasOnlyTerms(row.query()) && !termsOf(row).ofRules().equals(SelectionReport.ALL_TERMS)) {
+                single.computeIfAbsent(Asker.of(row), first -> new ArrayList<>())
+                        .add(selection);
+            } else {
+                byTerms.computeIfAbsent(termsOf(row), first -> new ArrayList<>())
+                        .add(selection);
+            }
+        }
+        for (List<Selection> rows : single.values()) {
+            Set<String> all = new TreeSet<>();
+            rows.forEach(selection -> all.addAll(termsOf(selection.row()).ofRules()));
+            Terms terms = new Terms(termsOf(rows.get(0).row()).concept(), List.copyOf(all));
+            byTerms.computeIfAbsent(terms, first -> new ArrayList<>()).addAll(rows);
+        }
+        return byTerms;
+    }
+
+    /** Other changes of a definition, such as a suspension, may be harmless, and so are only reported. */
+    private Optional<String> harm(Selection selection, Terms terms, String query) {
+        Names caller = Names.of(List.of(selection.row().caller().label()));
+        List<Iri> named = terms.ofRules().stream()
+                .map(conceptsBefore::get)
+                .filter(Objects::nonNull)
+                .toList();
+        List<MatchQuery> concepts = Stream.concat(
+                        terms.concept().stream(), named.stream().map(iri -> MatchQuery.of(new TagPattern.Concept(iri))))
+                .toList();
+        if (comparison.strands(selection.request(), concepts)) {
+            return Optional.of(CallerImpact.lastHostLost(query, caller));
+        }
+        return named.stream()
+                .filter(concept -> !comparison.after().knows(concept))
+                .findFirst()
+                .map(concept -> "The concept '" + comparison.before().concepts().nameOf(concept)
+                        + "' is removed, but is still used by the query " + query + " of "
+                        + caller.phrase("caller", "callers") + ".");
     }
 
     private static String withoutValues(RecordedLookup row, QueryText texts) {
@@ -93,7 +153,7 @@ final class InferenceImpact {
         for (String entry : entries) {
             comparison.checkDeadline();
             Tag tag = Tag.parse(entry);
-            for (Closure closure : List.of(comparison.before(), comparison.after())) {
+            for (TermClosure closure : List.of(comparison.before(), comparison.after())) {
                 ChangedTerms.terms(tag, closure).stream()
                         .filter(closure::knows)
                         .map(Iri::value)

@@ -3,12 +3,13 @@ package io.tagbahn.server.impact;
 
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.TagPattern;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.Concepts;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.internal.Concepts;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.text.Suggestions;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -37,7 +38,7 @@ final class RenameSuggestions {
     private RenameSuggestions() {}
 
     /** Returns the probable successor of each removed concept that has exactly one. */
-    static Map<Iri, Iri> of(List<Iri> removed, Closure before, Closure after) {
+    static Map<Iri, Iri> of(List<Iri> removed, TermClosure before, TermClosure after) {
         if (removed.isEmpty()) {
             return Map.of();
         }
@@ -65,7 +66,7 @@ final class RenameSuggestions {
                     .ifPresent(other -> scores.merge(other, DECISIVE, Integer::sum));
             best(scores).ifPresent(successor -> successors.put(concept, successor));
         }
-        return successors;
+        return Collections.unmodifiableMap(successors);
     }
 
     /** A tie suggests a split, for which {@code was} is the wrong tool. */
@@ -78,7 +79,7 @@ final class RenameSuggestions {
         return best.size() == 1 ? Optional.of(best.get(0)) : Optional.empty();
     }
 
-    private static Set<Trait> traits(Iri concept, Closure closure) {
+    private static Set<Trait> traits(Iri concept, TermClosure closure) {
         Concepts concepts = closure.concepts();
         Set<Trait> traits = new HashSet<>();
         concepts.label(concept).ifPresent(label -> traits.add(new Trait("label", label, DECISIVE)));

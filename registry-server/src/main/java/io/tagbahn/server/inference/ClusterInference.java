@@ -9,9 +9,9 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.TagPattern;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.ConceptHistory.LastMeaning;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.internal.ConceptHistory.LastMeaning;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.cache.ReadCache;
 import io.tagbahn.server.cache.ReadMode;
 import io.tagbahn.server.cluster.Cluster;
@@ -83,7 +83,7 @@ public final class ClusterInference {
     }
 
     /** Returns the compiled closure of the ontologies that are active on this node. */
-    public Closure closure() {
+    public TermClosure closure() {
         return engine.closure();
     }
 
@@ -132,7 +132,7 @@ public final class ClusterInference {
             InstanceQuery query, MeaningSince since, Visibility visibility, int restartsLeft, long deadlineNanos) {
         checkMayExclude(query);
         boolean isBehind = !ontologies.isCaughtUp(); // before the closure is read, which may then only be newer
-        Closure closure = closure();
+        TermClosure closure = closure();
         Reads reads = new Reads(visibility, deadlineNanos);
         QueryPlan plan = QueryPlan.of(query, closure, since);
         MultiTermLookup lookup = new MultiTermLookup(
@@ -173,7 +173,7 @@ public final class ClusterInference {
      */
     public CompletionStage<PatternLookupResult> match(
             MatchQuery query, Selector selector, MeaningSince since, Visibility visibility, long deadlineNanos) {
-        Closure closure = closure();
+        TermClosure closure = closure();
         Optional<LastMeaning> last = since.kept(query.pattern().spelling(), closure);
         return match(query, selector, last, new Reads(visibility, deadlineNanos))
                 .thenCompose(found -> {
@@ -195,7 +195,7 @@ public final class ClusterInference {
                 });
     }
 
-    private static boolean isMeaningless(TagPattern pattern, PatternLookupResult found, Closure closure) {
+    private static boolean isMeaningless(TagPattern pattern, PatternLookupResult found, TermClosure closure) {
         return found.found().isEmpty()
                 && !found.mayBeIncomplete()
                 && pattern instanceof TagPattern.Concept concept
@@ -227,7 +227,7 @@ public final class ClusterInference {
     }
 
     /** Returns reads of terms from the cluster. */
-    public TermReads termReads(Closure closure, Visibility visibility, long deadlineNanos) {
+    public TermReads termReads(TermClosure closure, Visibility visibility, long deadlineNanos) {
         return new Reads(visibility, deadlineNanos).termReads(closure);
     }
 
@@ -241,11 +241,11 @@ public final class ClusterInference {
             this.deadlineNanos = deadlineNanos;
         }
 
-        RecordCheck recordCheck(Closure closure) {
+        RecordCheck recordCheck(TermClosure closure) {
             return new RecordCheck(cluster.context(), engine, closure, visibility, mismatches, deadlineNanos);
         }
 
-        TermReads termReads(Closure closure) {
+        TermReads termReads(TermClosure closure) {
             return new TermReads(this, visibility, closure.version());
         }
 
@@ -279,7 +279,7 @@ public final class ClusterInference {
             TagPattern pattern = query.pattern();
             if (pattern instanceof TagPattern.Name || pattern instanceof TagPattern.NamedShape) {
                 // Other nodes get the IRIs, which every release understands.
-                Closure closure = closure();
+                TermClosure closure = closure();
                 try {
                     pattern = closure.concepts().resolveBriefly(pattern).get(0);
                 } catch (InvalidArgument e) {
@@ -298,7 +298,7 @@ public final class ClusterInference {
 
     /** An ambiguous short name is an error, and an unknown one matches nothing. */
     private CompletionStage<PatternLookupResult> answerUnresolved(
-            TagPattern name, InvalidArgument error, Closure closure, boolean isBehind) {
+            TagPattern name, InvalidArgument error, TermClosure closure, boolean isBehind) {
         if (closure.concepts().candidates(name.spelling()).size() > 1) {
             return CompletableFuture.failedFuture(error);
         }

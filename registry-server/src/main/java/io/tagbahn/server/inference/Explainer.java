@@ -3,9 +3,9 @@ package io.tagbahn.server.inference;
 
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,7 @@ public final class Explainer {
     private final Map<MatchQuery, Map<String, List<String>>> explanations = new HashMap<>();
 
     /** @param tags all tags that will be explained, in canonical spelling */
-    public Explainer(Closure closure, Set<String> tags) {
+    public Explainer(TermClosure closure, Set<String> tags) {
         this.index = TagIndex.of(closure, tags.stream().map(Tag::parse).toList());
     }
 

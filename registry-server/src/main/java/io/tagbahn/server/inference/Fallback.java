@@ -128,8 +128,7 @@ public final class Fallback {
                     return found;
                 })
                 .thenApply(found -> instances(found).anyMatch(ImportMetadata::isUnconfirmed)
-                        ? with(
-                                found,
+                        ? found.with(
                                 found.result().diagnostics(),
                                 found.result().degradedReason().worst(DegradedReason.EXPIRY_PAUSED),
                                 found.nodes())
@@ -197,8 +196,7 @@ public final class Fallback {
     }
 
     private static MultiTermLookupResult combine(MultiTermLookupResult found, MultiTermLookupResult skipped) {
-        return with(
-                found,
+        return found.with(
                 keepSharedWarnings(
                         found.result().diagnostics(), skipped.result().diagnostics()),
                 worst(found.result().degradedReason(), skipped.result().degradedReason()),
@@ -209,21 +207,6 @@ public final class Fallback {
     private static List<String> keepSharedWarnings(List<String> diagnostics, List<String> ofOther) {
         return Diagnostics.from(diagnostics)
                 .filter(entry -> entry.kind() != Diagnostic.Kind.MEANINGLESS_TERM || ofOther.contains(entry.text()));
-    }
-
-    private static MultiTermLookupResult with(
-            MultiTermLookupResult found, List<String> diagnostics, DegradedReason reason, Set<String> nodes) {
-        QueryResult result = found.result();
-        return new MultiTermLookupResult(
-                new QueryResult(
-                        result.instances(),
-                        result.total(),
-                        result.ontologyVersion(),
-                        diagnostics,
-                        reason,
-                        result.freshness()),
-                nodes,
-                found.bytes());
     }
 
     /**

@@ -8,9 +8,9 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.TagIndex;
-import io.tagbahn.semantics.UnknownName;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.UnknownName;
 import io.tagbahn.server.ontology.OntologyFiles;
 import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.ontology.OntologyTerms;
@@ -127,7 +127,7 @@ public final class InferenceEngine implements AutoCloseable {
         repository.onClosure(this::compile);
     }
 
-    private void compile(Closure closure) {
+    private void compile(TermClosure closure) {
         long begunNanos = ticker.getAsLong();
         index.compile(closure);
         compiledNanos = Math.max(1, ticker.getAsLong() - begunNanos);
@@ -181,7 +181,7 @@ public final class InferenceEngine implements AutoCloseable {
     }
 
     /** Returns the closure that queries currently use. */
-    public Closure closure() {
+    public TermClosure closure() {
         return index.closure();
     }
 

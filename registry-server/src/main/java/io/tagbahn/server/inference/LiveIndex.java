@@ -7,8 +7,8 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.store.EntryListener;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,7 +69,7 @@ public final class LiveIndex implements EntryListener {
      * @param empty the index of each namespace that has no semantic tags, and therefore no place in the map
      */
     private record Indexes(TagIndex empty, Map<Namespace, TagIndex> byNamespace) {
-        Indexes(Closure closure) {
+        Indexes(TermClosure closure) {
             this(TagIndex.empty(closure), new ConcurrentHashMap<>());
         }
 
@@ -91,12 +91,12 @@ public final class LiveIndex implements EntryListener {
      * @param delayedExecutor runs a short task after a delay
      * @param executor applies large backlogs; may reject tasks
      */
-    public LiveIndex(Closure closure, Executor delayedExecutor, Executor executor) {
+    public LiveIndex(TermClosure closure, Executor delayedExecutor, Executor executor) {
         this(closure, delayedExecutor, executor, Tag::parse);
     }
 
     /** @param parser parses an entry as a tag */
-    LiveIndex(Closure closure, Executor delayedExecutor, Executor executor, Function<String, Tag> parser) {
+    LiveIndex(TermClosure closure, Executor delayedExecutor, Executor executor, Function<String, Tag> parser) {
         this.delayedExecutor = delayedExecutor;
         this.parser = parser;
         this.indexes = new Indexes(closure);
@@ -265,12 +265,12 @@ public final class LiveIndex implements EntryListener {
     }
 
     /** Returns the closure that queries currently use. */
-    public Closure closure() {
+    public TermClosure closure() {
         return indexes.empty().closure();
     }
 
     /** Rebuilds the indexes for a new closure beside those in use, catches them up, and swaps them in. */
-    public void compile(Closure closure) {
+    public void compile(TermClosure closure) {
         Indexes next = new Indexes(closure);
         synchronized (indexLock) {
             applyBacklog();

@@ -5,8 +5,8 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.StoreKeys;
-import io.tagbahn.semantics.MatchResult;
-import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.internal.MatchResult;
+import io.tagbahn.semantics.internal.TagIndex;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.ownership.ScanScope;
 import io.tagbahn.server.cluster.replica.LocalStore;
@@ -109,7 +109,7 @@ public final class LocalMatcher implements InferencePeer {
         OntologyVersion version = new OntologyVersion(index.get().closure().version(), isCurrent);
         if (!request.accepts(version)) {
             return Optional.of(new MatchResponse<>(
-                    scope.status(), version, List.of(), List.of(), List.of(), true, RetaggedInstances.NONE));
+                    scope.status(), version, List.of(), List.of(), List.of(), RetaggedInstances.NONE));
         }
         Collector collector = new Collector(request, scope, briefly);
         return collector
@@ -120,7 +120,6 @@ public final class LocalMatcher implements InferencePeer {
                         collector.found,
                         result.diagnostics(),
                         result.nearMisses(),
-                        true,
                         local.formerPostings().under(request.namespace(), collector.keysRead)));
     }
 

@@ -3,8 +3,8 @@ package io.tagbahn.server.inference;
 
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.cache.CacheableRead;
 import io.tagbahn.server.cache.Topics;
 import io.tagbahn.server.cluster.view.ClusterView;
@@ -42,7 +42,7 @@ record MatchRead(Namespace namespace, MatchQuery query, boolean exhaustive) impl
      * nodes may have been complete only for a previous ring, so their logs would not show every change.
      */
     @Override
-    public boolean isReusable(Gathered gathered, ClusterView view, Closure closure) {
+    public boolean isReusable(Gathered gathered, ClusterView view, TermClosure closure) {
         PatternLookupResult result = gathered.merged();
         return !result.degraded()
                 && result.ontologyVersion().equals(closure.version())
@@ -63,7 +63,7 @@ record MatchRead(Namespace namespace, MatchQuery query, boolean exhaustive) impl
      * diagnostics name the tags that other modes would match.
      */
     @Override
-    public Collection<String> topics(Gathered result, Closure closure) {
+    public Collection<String> topics(Gathered result, TermClosure closure) {
         return Topics.of(result.merged().found().isEmpty() ? query.inMode(MatchMode.ANY) : query, closure);
     }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.inference;
 
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.ConceptHistory.LastMeaning;
+import io.tagbahn.semantics.internal.ConceptHistory.LastMeaning;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,7 +19,7 @@ public record MeaningSince(long version) {
     public static final MeaningSince EVER = new MeaningSince(0);
 
     /** Returns the value for a watch that begins now. It keeps none of the meanings that its terms have already lost. */
-    public static MeaningSince beginning(List<String> terms, Closure closure) {
+    public static MeaningSince beginning(List<String> terms, TermClosure closure) {
         return new MeaningSince(terms.stream()
                 .flatMap(term -> closure.history().lastMeaning(term, closure).stream())
                 .mapToLong(LastMeaning::until)
@@ -28,7 +28,7 @@ public record MeaningSince(long version) {
     }
 
     /** Returns the last meaning of a term, if the query keeps it. */
-    public Optional<LastMeaning> kept(String term, Closure closure) {
+    public Optional<LastMeaning> kept(String term, TermClosure closure) {
         return equals(NOW)
                 ? Optional.empty()
                 : closure.history().lastMeaning(term, closure).filter(last -> last.until() > version);

@@ -2,7 +2,7 @@
 package io.tagbahn.server.inference;
 
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.protocol.RetaggedInstances.Drop;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +65,7 @@ final class MismatchCache {
         }
     }
 
-    Mismatches of(List<ResolvedTerm> terms, Closure closure, Visibility visibility) {
+    Mismatches of(List<ResolvedTerm> terms, TermClosure closure, Visibility visibility) {
         Key key = new Key(visibility, closure.version(), terms);
         Mismatches known = byTerms.get(key);
         if (known == null) {

@@ -14,6 +14,7 @@ import io.tagbahn.server.limits.ResponseMemory;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -172,7 +173,7 @@ final class MultiTermLookup {
             }
         }
         sampled.addAll(samples);
-        return doubtful;
+        return Collections.unmodifiableList(doubtful);
     }
 
     private CompletionStage<List<QueryJoin.Row>> correct(List<InstanceId> doubtful) {

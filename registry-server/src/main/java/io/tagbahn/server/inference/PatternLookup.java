@@ -9,9 +9,9 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Selector;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.ConceptHistory.LastMeaning;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.internal.ConceptHistory.LastMeaning;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.inference.PatternLookupResult.Found;
 import io.tagbahn.server.store.InstanceView;
@@ -35,7 +35,7 @@ final class PatternLookup {
     private final Selector selector;
     private final ClusterInference.Reads cluster;
     private final InferenceEngine engine;
-    private final Closure closure;
+    private final TermClosure closure;
     private final RecordCheck records;
 
     /** The pattern, and then each tag that the selector requires. */
@@ -128,7 +128,7 @@ final class PatternLookup {
         return reads.read(List.of(terms.get(0))).thenApply(all -> {
             Set<String> seen = new HashSet<>();
             List<Found> best = all.stream()
-                    .sorted(Hit.BEST_FIRST.thenComparing(hit -> -hit.peers().size()))
+                    .sorted(Hit.BEST_FIRST.thenComparingInt(hit -> -hit.peers().size()))
                     .filter(hit -> seen.add(hit.match().tag()))
                     .map(hit -> new Found(hit.match(), hit.peers()))
                     .toList();

@@ -6,6 +6,7 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.Match;
+import io.tagbahn.server.cluster.view.Isolation;
 import io.tagbahn.server.protocol.RetaggedInstances;
 import io.tagbahn.server.store.InstanceView;
 import java.util.List;
@@ -43,5 +44,13 @@ public record PatternLookupResult(
     PatternLookupResult withDiagnostic(Diagnostic diagnostic) {
         Diagnostics all = Diagnostics.from(diagnostics).plus(diagnostic);
         return new PatternLookupResult(found, ontologyVersion, degradedReason, all, nodes, retagged);
+    }
+
+    /** Returns this result for a client, which is incomplete if it came from nodes that may be missing writes. */
+    public PatternLookupResult marked(Isolation isolation) {
+        return isolation.affects(nodes)
+                ? new PatternLookupResult(
+                        found, ontologyVersion, DegradedReason.INCOMPLETE, diagnostics, nodes, retagged)
+                : this;
     }
 }

@@ -2,9 +2,9 @@
 package io.tagbahn.server.inference;
 
 import io.tagbahn.model.InstanceQuery;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * but neither ranks nor limits them. Not thread-safe.
  */
 public final class QueryForecast {
-    private final Closure closure;
+    private final TermClosure closure;
     private final TermReads reads;
 
     /**

@@ -3,8 +3,8 @@ package io.tagbahn.server.inference;
 
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.MatchMode;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -14,10 +14,11 @@ import java.util.stream.Stream;
  *
  * @param terms those of all, any and prefer in that order, followed by the tag that {@code where} requires
  */
-public record QueryPlan(InstanceQuery query, Closure closure, List<ResolvedTerm> terms, List<ResolvedTerm> excluded) {
+public record QueryPlan(
+        InstanceQuery query, TermClosure closure, List<ResolvedTerm> terms, List<ResolvedTerm> excluded) {
 
     /** @throws io.tagbahn.model.InvalidArgument if a short name is ambiguous */
-    public static QueryPlan of(InstanceQuery query, Closure closure, MeaningSince since) {
+    public static QueryPlan of(InstanceQuery query, TermClosure closure, MeaningSince since) {
         List<ResolvedTerm> terms = new ArrayList<>(ResolvedTerm.of("all", query.all(), query.mode(), closure, since));
         terms.addAll(ResolvedTerm.of("any", query.any(), query.mode(), closure, since));
         terms.addAll(ResolvedTerm.of("prefer", query.prefer(), query.mode(), closure, since));

@@ -5,7 +5,7 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.StoreKeys;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.read.RecordBatch;
@@ -45,7 +45,7 @@ final class RecordCheck {
 
     private final ClusterContext context;
     private final InferenceEngine engine;
-    private final Closure closure;
+    private final TermClosure closure;
     private final Visibility visibility;
     private final MismatchCache mismatches;
     private final long deadlineNanos;
@@ -59,7 +59,7 @@ final class RecordCheck {
     RecordCheck(
             ClusterContext context,
             InferenceEngine engine,
-            Closure closure,
+            TermClosure closure,
             Visibility visibility,
             MismatchCache mismatches,
             long deadlineNanos) {
@@ -125,7 +125,7 @@ final class RecordCheck {
      */
     private Map<InstanceId, Drop> findOverlappingDrops(RetaggedInstances retagged, Set<String> nodes) {
         if (retagged.isEmpty()) {
-            return Map.of();
+            return new TreeMap<>();
         }
         // A write reaches another owner up to one timeout later, and that owner's result may come from the cache.
         long sinceNanos =

@@ -4,10 +4,10 @@ package io.tagbahn.server.inference;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.MatchResult;
-import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.internal.MatchResult;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 /** A {@link TermSource} over whole records in memory. Its stages are complete when it returns them. Not thread-safe. */
 final class RecordSource implements TermSource {
 
-    private final Closure closure;
+    private final TermClosure closure;
     private final Visibility visibility;
     private final Map<String, List<InstanceView>> byEntry = new LinkedHashMap<>();
     private final Function<String, List<InstanceView>> instances;
     private @Nullable TagIndex index;
 
-    RecordSource(Closure closure, Visibility visibility) {
+    RecordSource(TermClosure closure, Visibility visibility) {
         this.closure = closure;
         this.visibility = visibility;
         this.instances = entry -> byEntry.getOrDefault(entry, List.of());

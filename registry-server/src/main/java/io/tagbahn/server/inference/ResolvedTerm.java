@@ -10,11 +10,11 @@ import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.ConceptHistory.LastMeaning;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.PlainNames;
-import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.internal.ConceptHistory.LastMeaning;
+import io.tagbahn.semantics.internal.PlainNames;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -60,7 +60,7 @@ public record ResolvedTerm(
 
     /** @throws InvalidArgument if a short name is ambiguous */
     public static List<ResolvedTerm> of(
-            String list, List<String> texts, MatchMode mode, Closure closure, MeaningSince since) {
+            String list, List<String> texts, MatchMode mode, TermClosure closure, MeaningSince since) {
         List<ResolvedTerm> terms = new ArrayList<>(texts.size());
         for (String text : texts) {
             String field = list + "[" + terms.size() + "]";
@@ -81,7 +81,7 @@ public record ResolvedTerm(
         return terms;
     }
 
-    private static ResolvedTerm of(String field, String text, MatchMode mode, Closure closure) {
+    private static ResolvedTerm of(String field, String text, MatchMode mode, TermClosure closure) {
         Optional<Iri> named = closure.concepts().find(text);
         if (InstanceQuery.plainName(text).isEmpty()) {
             TagPattern given = TagPattern.parseQuery(text);
@@ -118,7 +118,7 @@ public record ResolvedTerm(
     }
 
     /** Returns the pattern of a semantic query as a term. */
-    public static ResolvedTerm of(MatchQuery query, Closure closure) {
+    public static ResolvedTerm of(MatchQuery query, TermClosure closure) {
         Optional<Iri> concept =
                 closure.concepts().resolveBriefly(query.pattern()).get(0) instanceof TagPattern.Concept meant
                         ? Optional.of(meant.concept())
@@ -171,7 +171,7 @@ public record ResolvedTerm(
     }
 
     /** Returns whether no ontology gives the term a meaning, so that it matches only an equal name or tag. */
-    boolean isUnknown(Closure closure) {
+    boolean isUnknown(TermClosure closure) {
         if (kept.isPresent()) {
             return false;
         }
@@ -201,7 +201,7 @@ public record ResolvedTerm(
     }
 
     /** Returns the concepts above this term, nearest first. Those that cover everything, such as owl:Thing, are left out. */
-    public List<Ancestor> ancestors(Closure closure) {
+    public List<Ancestor> ancestors(TermClosure closure) {
         if (concept.isEmpty()) {
             return List.of();
         }

@@ -4,7 +4,7 @@ package io.tagbahn.server.limits;
 import java.util.Arrays;
 
 /**
- * The memory budget of all caches: three eighths of the heap, divided by weight. A new cache adds a constant, which takes its
+ * The memory budget of all caches: three eighths of the usable heap, divided by weight. A new cache adds a constant, which takes its
  * share from the others. The shares are fixed, so that a flood of one kind of read cannot empty the cache of another.
  */
 public enum CacheBudget {
@@ -33,7 +33,7 @@ public enum CacheBudget {
 
     /** Returns the size limit of the cache in this JVM. */
     public long bytesMax() {
-        return bytesMax(Runtime.getRuntime().maxMemory());
+        return bytesMax(Heap.usableBytes());
     }
 
     long bytesMax(long heapBytes) {

@@ -238,7 +238,7 @@ final class CachedCatalog {
     private static List<String> pageOf(List<String> oldestFirst, long nowNanos) {
         List<String> entries = new ArrayList<>(oldestFirst);
         if (entries.size() <= CatalogPages.SMALL_PAGE_MAX) {
-            return entries;
+            return Collections.unmodifiableList(entries);
         }
         int half = CatalogPages.SMALL_PAGE_MAX / 2;
         Collections.reverse(entries);

@@ -100,7 +100,7 @@ public record CatalogPages(
 
     /**
      * A reader that takes marked pages is refused only if nodes fail during the read. It does not get {@link NotReady} then, because
-     * clients respond to that by listing all entries.
+     * clients of 0.8.0 respond to that by listing all entries.
      */
     private CompletionStage<CatalogResponse> begin(Read read) {
         return recover(
@@ -266,7 +266,8 @@ public record CatalogPages(
     }
 
     private boolean isMarked(CatalogReader.Coverage coverage) {
-        return view.allowsPartial() && coverage != CatalogReader.Coverage.COMPLETE;
+        return coverage == CatalogReader.Coverage.BEST_KNOWN
+                || (view.allowsPartial() && coverage != CatalogReader.Coverage.COMPLETE);
     }
 
     private List<String> truncateToFit(List<String> entries, int otherBytes) {

@@ -102,11 +102,6 @@ public record RegistrationView(
                 record.restored());
     }
 
-    /** Returns a copy that uses the given list of equal tags, so that views can share strings. */
-    public RegistrationView withTags(List<String> equal) {
-        return with(instance, equal);
-    }
-
     public RegistrationView with(Instance newInstance, List<String> newTags) {
         return new RegistrationView(
                 newInstance,

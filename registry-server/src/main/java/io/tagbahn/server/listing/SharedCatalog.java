@@ -7,6 +7,7 @@ import io.tagbahn.model.CatalogResponse;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.read.CatalogReader;
+import io.tagbahn.server.limits.Heap;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -61,7 +62,7 @@ public final class SharedCatalog implements AutoCloseable {
 
     /** Returns an eighth of the heap. It is working memory for a burst of readers, so it takes no share from the lasting caches. */
     public static long defaultBytesMax() {
-        return Runtime.getRuntime().maxMemory() / 8;
+        return Heap.usableBytes() / 8;
     }
 
     /** Returns how many full downloads have begun. */

@@ -4,6 +4,7 @@ package io.tagbahn.server.node;
 import io.tagbahn.concurrent.Watchdog;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.net.EventLoops;
+import io.tagbahn.net.UnsentResponses;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.edge.AdmissionController;
@@ -52,6 +53,7 @@ final class ClientPorts {
     private final NodeAccess access;
     private final Watchdog watchdog;
     private final ConnectionBudget connections;
+    private final UnsentResponses unsent;
     private final CallMeters meters = new CallMeters();
 
     ClientPorts(
@@ -73,6 +75,7 @@ final class ClientPorts {
         this.access = resources.access();
         this.watchdog = resources.watchdog();
         this.connections = withinFileLimit(config);
+        this.unsent = new UnsentResponses(config.http().limits().outboundBytesMax(), sources.ticker());
     }
 
     private static ConnectionBudget withinFileLimit(NodeConfig config) {
@@ -97,7 +100,7 @@ final class ClientPorts {
     }
 
     RpcServer openThrift(EventLoops loops) {
-        ThriftAdmission thriftAdmission = new ThriftAdmission(admission);
+        ThriftAdmission thriftAdmission = new ThriftAdmission(admission, unsent);
         RpcServer server = BindFailure.naming(
                 NodeSettings.LISTEN,
                 () -> RpcServer.start(
@@ -137,6 +140,7 @@ final class ClientPorts {
                 compat,
                 webResources(metrics),
                 admission,
+                unsent,
                 meters,
                 access.tls(),
                 tracing,

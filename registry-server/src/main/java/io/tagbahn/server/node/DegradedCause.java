@@ -18,12 +18,16 @@ enum DegradedCause {
             "the latest registrations before the restart may be missing",
             parts -> ownership(parts).isRecovering()),
     NO_MAJORITY(
-            "this node has not met a majority since it started",
-            parts -> ownership(parts).isStale()),
+            "this node hears from no majority, or has not met one since it started; start the missing nodes or, if they are gone for good, name them in cluster.lost-nodes",
+            parts -> ownership(parts).isStale() || ownership(parts).isolation().lacksMajority()),
     NODES_LOST("too many nodes were lost at once", parts -> ownership(parts).hasLostData()),
     BROKEN_LINKS(
             "this node cannot exchange writes with another node",
-            parts -> ownership(parts).isMissingWrites()),
+            parts -> ownership(parts).isMissingWrites()
+                    || ownership(parts)
+                            .isolation()
+                            .unreached()
+                            .contains(parts.cluster().view().self())),
     STORE_FULL(
             "this node has dropped copies at one of its limits",
             parts -> ownership(parts).droppedCopies().isLacking()),

@@ -6,6 +6,7 @@ import io.tagbahn.net.Addresses;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.LoopLoad;
 import io.tagbahn.net.TlsProvider;
+import io.tagbahn.net.UnsentResponses;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.CallMeters;
 import io.tagbahn.server.edge.http.HttpLimits;
@@ -68,6 +69,7 @@ final class HttpPort implements AutoCloseable {
             CompatApis compat,
             List<WebResource> resources,
             AdmissionController admission,
+            UnsentResponses unsent,
             CallMeters meters,
             Optional<? extends TlsProvider> tls,
             Optional<Tracing> tracing,
@@ -95,6 +97,7 @@ final class HttpPort implements AutoCloseable {
                             services.guard()::authenticate,
                             config.compat()::isTrustedProxy,
                             admission,
+                            unsent,
                             meters,
                             limits,
                             sources.clock(),

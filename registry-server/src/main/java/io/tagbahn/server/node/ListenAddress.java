@@ -40,7 +40,7 @@ public record ListenAddress(Host host, int port) {
 
     /** Returns whether the address binds all interfaces. */
     public boolean isWildcard() {
-        return host.address().filter(InetAddress::isAnyLocalAddress).isPresent();
+        return host.isWildcard();
     }
 
     public InetSocketAddress socketAddress() {

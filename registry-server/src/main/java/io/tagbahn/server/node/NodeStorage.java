@@ -18,6 +18,7 @@ import io.tagbahn.server.store.EntryListener;
 import io.tagbahn.server.store.StoreLimits;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +39,8 @@ record NodeStorage(
     static NodeStorage open(NodeResources resources, CloseStack opened) {
         NodeConfig config = resources.config();
         Node.Sources sources = resources.sources();
-        MemoryLimits memory = config.limits().store().memory();
+        AtomicLong ontologyBytes = new AtomicLong();
+        MemoryLimits memory = config.limits().store().memory().withOntologies(ontologyBytes::get);
         if (!memory.leavesRoom()) {
             log.warn(
                     "limits.bytes is too high for the heap of {} MiB, so registrations may exhaust the heap; unset it, or raise"
@@ -52,7 +54,7 @@ record NodeStorage(
         CheckpointFile checkpoint = opened.add(new CheckpointFile(directory, sources.clock()));
         CompletableFuture<Optional<Checkpoint>> loaded = load(config, checkpoint, opened);
         LocalStore store = opened.add(new LocalStore(
-                config.limits().store(),
+                config.limits().store().withMemory(memory),
                 config.lease(),
                 config.limits().writesQueuedMax(),
                 sources.ticker(),
@@ -66,6 +68,11 @@ record NodeStorage(
                 Runtime.getRuntime().availableProcessors(),
                 config.limits().service().answerBytesMax(),
                 sources.ticker()));
+        inference
+                .repository()
+                .shareHeap(
+                        ontologyBytes::set,
+                        () -> memory.ontologyBytesMax(store.memory().usedBytes()));
         ChangeLogs changeLogs = new ChangeLogs(
                 sources.random().nextLong(),
                 Retention.of(

@@ -6,7 +6,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
-import io.tagbahn.semantics.MemoryBudget;
+import io.tagbahn.semantics.internal.MemoryBudget;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -44,11 +44,12 @@ public final class HeapBudget implements MemoryBudget {
 
     /** Returns the budget for a new document. It refuses with {@link InvalidArgument}. */
     static HeapBudget forUpload() {
-        return new HeapBudget(
-                RESERVE_DIVISOR,
-                reason -> new InvalidArgument(
-                        "document",
-                        reason + "; make it smaller, remove another ontology, or raise the heap with -Xmx"));
+        return new HeapBudget(RESERVE_DIVISOR, HeapBudget::uploadRefusal);
+    }
+
+    static InvalidArgument uploadRefusal(String reason) {
+        return new InvalidArgument(
+                "document", reason + "; make it smaller, remove another ontology, or raise the heap with -Xmx");
     }
 
     /** Returns the budget for activating an accepted change. It refuses with {@link Overloaded}. */

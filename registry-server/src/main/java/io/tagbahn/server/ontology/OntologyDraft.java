@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.ontology;
 
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.RdfFormat;
+import io.tagbahn.semantics.internal.TermClosure;
 
 /** A parsed ontology document that is not active yet, with the closure that activating it would produce. */
 public final class OntologyDraft {
@@ -11,10 +11,10 @@ public final class OntologyDraft {
     private final Ontology ontology;
     private final byte[] document;
     private final RdfFormat format;
-    private final Closure before;
-    private final Closure after;
+    private final TermClosure before;
+    private final TermClosure after;
 
-    OntologyDraft(Ontology ontology, byte[] document, RdfFormat format, Closure before, Closure after) {
+    OntologyDraft(Ontology ontology, byte[] document, RdfFormat format, TermClosure before, TermClosure after) {
         this.ontology = ontology;
         this.document = document;
         this.format = format;
@@ -36,12 +36,12 @@ public final class OntologyDraft {
     }
 
     /** Returns the current closure. */
-    public Closure before() {
+    public TermClosure before() {
         return before;
     }
 
     /** Returns the closure with this document applied. */
-    public Closure after() {
+    public TermClosure after() {
         return after;
     }
 }

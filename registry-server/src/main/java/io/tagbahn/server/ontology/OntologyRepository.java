@@ -10,17 +10,18 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
 import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.ConceptHistory;
-import io.tagbahn.semantics.DefinitionChange;
-import io.tagbahn.semantics.DefinitionChange.Side;
-import io.tagbahn.semantics.Jena;
-import io.tagbahn.semantics.MemoryBudget;
 import io.tagbahn.semantics.Ontology;
-import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.StorableOntology;
-import io.tagbahn.semantics.TermsInUse;
+import io.tagbahn.semantics.internal.ConceptHistory;
+import io.tagbahn.semantics.internal.DefinitionChange;
+import io.tagbahn.semantics.internal.DefinitionChange.Side;
+import io.tagbahn.semantics.internal.Jena;
+import io.tagbahn.semantics.internal.MemoryBudget;
+import io.tagbahn.semantics.internal.OntologyParser;
+import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.TermsInUse;
 import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.text.Causes;
 import io.tagbahn.text.Sha256;
@@ -43,6 +44,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,8 +75,10 @@ public final class OntologyRepository {
     private final Map<String, String> unreadable = new ConcurrentHashMap<>();
 
     private volatile OntologySet active;
-    private volatile Consumer<Closure> listener = closure -> {};
+    private volatile Consumer<TermClosure> listener = closure -> {};
     private volatile Supplier<TermsInUse> usage = () -> TermsInUse.UNKNOWN;
+    private volatile LongConsumer heapListener = bytes -> {};
+    private volatile LongSupplier heapBytesMax = () -> Long.MAX_VALUE;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
 
     /** What happens to a change that cannot be written to disk. */
@@ -89,19 +94,30 @@ public final class OntologyRepository {
         this.files = files;
         this.executor = executor;
         this.parser = new OntologyParser(config.document());
-        this.active = OntologySet.empty(Closure.of(List.of(), config.scope(), history));
+        this.active = OntologySet.empty(TermClosure.of(List.of(), config.scope(), history));
     }
 
     /**
      * Sets the listener that receives each new closure before it becomes active. It runs on the executor and may block.
      */
-    public void onClosure(Consumer<Closure> newListener) {
+    public void onClosure(Consumer<TermClosure> newListener) {
         listener = newListener;
     }
 
     /** Sets the source that a full history asks what is in use. It runs on the executor and may block. */
     public void onFullHistory(Supplier<TermsInUse> newUsage) {
         usage = newUsage;
+    }
+
+    /**
+     * Divides the heap between the ontologies and the registrations. Call it before {@link #load}.
+     *
+     * @param needed receives the heap that the active ontologies need, after each change
+     * @param bytesMax supplies the heap up to which an upload may enlarge them
+     */
+    public void shareHeap(LongConsumer needed, LongSupplier bytesMax) {
+        heapListener = needed;
+        heapBytesMax = bytesMax;
     }
 
     public OntologyTerms config() {
@@ -177,20 +193,35 @@ public final class OntologyRepository {
                 }
             }
             if (!read.isEmpty()) {
-                activate(active.with(read, all -> Closure.of(all, config.scope(), history)), read.keySet());
+                activate(active.with(read, active.closure()::successor), read.keySet());
             }
             loaded.complete(null);
             return null;
         });
     }
 
-    private Closure compile(Collection<Ontology> ontologies, MemoryBudget memory) {
+    private TermClosure compile(Collection<Ontology> ontologies, MemoryBudget memory) {
         memory.charge(closureBytes(ontologies));
-        return Closure.of(ontologies, config.scope(), history);
+        return active.closure().successor(ontologies);
     }
 
     private static long closureBytes(Collection<Ontology> ontologies) {
         return ontologies.stream().mapToLong(Ontology::closureBytes).sum();
+    }
+
+    /** Every change compiles a second closure while the active one is in use. */
+    private static long heapBytes(Collection<Ontology> ontologies) {
+        return ontologies.stream().mapToLong(Ontology::condensedBytes).sum() + 2 * closureBytes(ontologies);
+    }
+
+    private void checkHeap(Collection<Ontology> before, Collection<Ontology> after) {
+        long bytes = heapBytes(after);
+        long bytesMax = heapBytesMax.getAsLong();
+        if (bytes > bytesMax && bytes > heapBytes(before)) {
+            throw HeapBudget.uploadRefusal(
+                    "needs more memory than this node has free beside its registrations: the ontologies would take "
+                            + (bytes >> 10) + " KiB, and may take " + (bytesMax >> 10) + " KiB");
+        }
     }
 
     private Optional<Ontology> read(OntologyHead head, byte[] document, MemoryBudget memory) {
@@ -219,7 +250,8 @@ public final class OntologyRepository {
             Collection<Ontology> after = before.ontologiesAfter(
                             OntologyHead.removed(iri.value(), 0), Optional.of(upload.ontology()))
                     .values();
-            Closure closure = compile(after, memory);
+            checkHeap(before.ontologies().values(), after);
+            TermClosure closure = compile(after, memory);
             keepRoomForNextClosure(after, before.ontologies().values(), memory);
             return new OntologyDraft(
                     upload.ontology(), upload.document().array(), upload.format(), before.closure(), closure);
@@ -227,7 +259,7 @@ public final class OntologyRepository {
     }
 
     /** The active closure, and the one that removing an ontology would leave. */
-    public record RemovalDraft(Closure before, Closure after) {}
+    public record RemovalDraft(TermClosure before, TermClosure after) {}
 
     /** Compiles the active documents except one, without activating the result. */
     public CompletionStage<RemovalDraft> draftRemoval(Iri iri) {
@@ -254,7 +286,7 @@ public final class OntologyRepository {
         StorableOntology read = new OntologyReader(config.document())
                 .withIri(iri)
                 .expectingMediaType(mediaType)
-                .withPrefixesOf(active.closure())
+                .withPrefixesOf(new Closure(active.closure()))
                 .read(file.apply(memory), memory);
         checkLimits(iri, read.document().length);
         return new Upload(read.ontology().condensed(), read.format(), ByteBuffer.wrap(read.document()));
@@ -306,7 +338,7 @@ public final class OntologyRepository {
             }
             HeapBudget memory = HeapBudget.forStored();
             Optional<Ontology> ontology = draft.map(OntologyDraft::ontology).or(() -> read(head, document, memory));
-            Optional<Closure> compiled =
+            Optional<TermClosure> compiled =
                     draft.filter(known -> known.before() == active.closure()).map(OntologyDraft::after);
             OntologySet next =
                     active.with(Map.of(head, ontology), all -> compiled.orElseGet(() -> compile(all, memory)));
@@ -397,6 +429,7 @@ public final class OntologyRepository {
             listener.accept(next.closure());
         }
         active = next;
+        heapListener.accept(heapBytes(next.ontologies().values()));
         changes.forEach(head -> unreadable.remove(Sha256.of(head.iri())));
         changes.forEach(head -> log.info(
                 "ontology {} is {} at version {}; ontology set version is now {}",

@@ -3,8 +3,8 @@ package io.tagbahn.server.ontology;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.text.Sha256;
 import java.util.ArrayList;
@@ -23,13 +23,14 @@ import java.util.function.Function;
  * @param digest a hash of all heads
  */
 public record OntologySet(
-        Map<String, OntologyHead> heads, Map<String, Ontology> ontologies, Closure closure, String digest) {
+        Map<String, OntologyHead> heads, Map<String, Ontology> ontologies, TermClosure closure, String digest) {
 
-    static OntologySet empty(Closure closure) {
+    static OntologySet empty(TermClosure closure) {
         return of(Map.of(), Map.of(), closure);
     }
 
-    private static OntologySet of(Map<String, OntologyHead> heads, Map<String, Ontology> ontologies, Closure closure) {
+    private static OntologySet of(
+            Map<String, OntologyHead> heads, Map<String, Ontology> ontologies, TermClosure closure) {
         StringBuilder text = new StringBuilder();
         heads.values()
                 .forEach(head -> text.append(head.iri())
@@ -52,7 +53,8 @@ public record OntologySet(
     }
 
     /** Returns this set with the changes applied. Each change must supersede the current head of its IRI. */
-    OntologySet with(Map<OntologyHead, Optional<Ontology>> changes, Function<Collection<Ontology>, Closure> compiler) {
+    OntologySet with(
+            Map<OntologyHead, Optional<Ontology>> changes, Function<Collection<Ontology>, TermClosure> compiler) {
         Map<String, OntologyHead> newHeads = new TreeMap<>(heads);
         Map<String, Ontology> newOntologies = new TreeMap<>(ontologies);
         changes.forEach((head, ontology) -> {

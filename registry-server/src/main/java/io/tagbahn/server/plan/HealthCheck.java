@@ -10,10 +10,11 @@ import java.util.stream.Collectors;
 /** Writes Docker's health checks for the image's containers. They use bash, because the image has no curl and a JVM costs too much. */
 final class HealthCheck {
 
+    /** A lookup counts as a person's, so that it blocks no drain. */
     private static final String FUNCTION = """
             expect() {
               exec 3<>"/dev/tcp/$1/$2" &&
-                printf 'GET %s HTTP/1.1\\r\\nHost: localhost\\r\\nConnection: close\\r\\n\\r\\n' "$3" >&3 &&
+                printf 'GET %s HTTP/1.1\\r\\nHost: localhost\\r\\nTagbahn-Caller-Kind: person\\r\\nConnection: close\\r\\n\\r\\n' "$3" >&3 &&
                 grep -qF "$4" <&3
             }
             """;

@@ -175,12 +175,6 @@ public sealed interface Change {
             entries = List.copyOf(entries);
         }
 
-        /** Creates a copy without a health verdict or a fingerprint. */
-        public PostedCopy(
-                Instance instance, List<String> entries, long generation, OperatorOverride override, long origin) {
-            this(instance, entries, generation, override, origin, HealthVerdict.NONE, RecordFingerprint.UNKNOWN);
-        }
-
         @Override
         public InstanceId id() {
             return instance.id();

@@ -6,18 +6,25 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
+import io.tagbahn.model.StoreKeys;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
 /**
  * The report of a node whose registrations have reached {@code limits.bytes}.
  *
- * @param onlyFor the namespace that may add nothing, or empty if none may
+ * @param onlyFor the namespaces that may add nothing, starting with the one that has grown most; empty if none may
+ * @param hasCopyRoom whether the writes that may use the room for copies still fit
  */
-public record FullStore(long bytesMax, long heapBytes, Optional<Namespace> onlyFor) {
+public record FullStore(long bytesMax, long heapBytes, List<Namespace> onlyFor, boolean hasCopyRoom) {
 
-    public boolean refuses(Namespace namespace) {
-        return onlyFor.map(namespace::equals).orElse(true);
+    public boolean refuses(RegisterCommand command) {
+        return command.usesCopyRoom()
+                ? !hasCopyRoom
+                : onlyFor.isEmpty()
+                        || onlyFor.contains(
+                                StoreKeys.namespace(command.instance().id()));
     }
 
     /**
@@ -25,15 +32,17 @@ public record FullStore(long bytesMax, long heapBytes, Optional<Namespace> onlyF
      * registering at their own pace. Any other signal would make a client hold back its heartbeats and lookups too.
      */
     public RegistryException refusal() {
-        return new Overloaded(
-                        String.format(
-                                Locale.ROOT,
-                                "the registry is full: registrations have reached a node's limit of %.1f MiB (limits.bytes)"
-                                        + " in its heap of %d MiB; deregister instances, or raise the heap with -Xmx, and limits.bytes if it is set",
-                                bytesMax / (double) (1 << 20),
-                                heapBytes >> 20),
-                        Signal.STOP,
-                        Optional.empty())
+        return refusal(String.format(
+                Locale.ROOT,
+                "registrations have reached a node's limit of %.1f MiB (limits.bytes)"
+                        + " in its heap of %d MiB; deregister instances, or raise the heap with -Xmx, and limits.bytes if it is set",
+                bytesMax / (double) (1 << 20),
+                heapBytes >> 20));
+    }
+
+    /** Like {@link #refusal()}, for any limit on a node's registrations. */
+    public static RegistryException refusal(String reason) {
+        return new Overloaded("the registry is full: " + reason, Signal.STOP, Optional.empty())
                 .dueTo(ErrorCause.HEAP_LIMIT);
     }
 

@@ -12,11 +12,21 @@ import java.util.Set;
  * earlier release applies only the namespace.
  *
  * @param ids store keys
+ * @param hasFormerRecords whether to add the former records of the ids, as expiries. One whose tags were removed has lease time left.
  */
-public record LeaseEventFilter(Namespace namespace, Optional<ServiceName> service, Set<InstanceId> ids) {
+public record LeaseEventFilter(
+        Namespace namespace, Optional<ServiceName> service, Set<InstanceId> ids, boolean hasFormerRecords) {
 
     /** A reader that needs more ids than this selects all events. */
     public static final int IDS_MAX = 1_000;
+
+    public LeaseEventFilter(Namespace namespace, Optional<ServiceName> service, Set<InstanceId> ids) {
+        this(namespace, service, ids, false);
+    }
+
+    public static LeaseEventFilter formerRecords(Namespace namespace, Set<InstanceId> ids) {
+        return new LeaseEventFilter(namespace, Optional.empty(), ids, true);
+    }
 
     public static LeaseEventFilter all(Namespace namespace) {
         return new LeaseEventFilter(namespace, Optional.empty(), Set.of());

@@ -9,8 +9,8 @@ import java.util.List;
  * @param next the position to continue from
  * @param reset true if the log no longer has the requested position, so that changes may be missing
  * @param changes in order; empty after a reset
- * @param atEnd true if the log had no further changes; always false from nodes of earlier releases
- * @param ontologyVersion the set of ontologies that the node matches with; unknown from nodes of earlier releases
+ * @param atEnd true if the log had no further changes
+ * @param ontologyVersion the set of ontologies that the node matches with
  */
 public record LoggedChanges(
         ReplicaStatus node,

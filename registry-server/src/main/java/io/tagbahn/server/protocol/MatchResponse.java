@@ -12,7 +12,6 @@ import java.util.List;
  * @param found best first
  * @param diagnostics human-readable hints
  * @param nearMisses the diagnostics that apply only if no node found anything
- * @param resolvesNames false for a node of an earlier release, which matches no plain names and expands no prefixes
  */
 public record MatchResponse<P>(
         ReplicaStatus node,
@@ -20,7 +19,6 @@ public record MatchResponse<P>(
         List<Found<P>> found,
         List<String> diagnostics,
         List<String> nearMisses,
-        boolean resolvesNames,
         RetaggedInstances retagged) {
 
     /** Returns this response with the times of the receiver's clock. */
@@ -28,13 +26,7 @@ public record MatchResponse<P>(
         return retagged.isEmpty()
                 ? this
                 : new MatchResponse<>(
-                        node,
-                        ontologyVersion,
-                        found,
-                        diagnostics,
-                        nearMisses,
-                        resolvesNames,
-                        retagged.receivedAt(nowNanos));
+                        node, ontologyVersion, found, diagnostics, nearMisses, retagged.receivedAt(nowNanos));
     }
 
     /**

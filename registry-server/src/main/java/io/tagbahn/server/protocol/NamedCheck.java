@@ -48,10 +48,6 @@ public record NamedCheck(
             }
         }
 
-        public Probed(int port, HealthCheck check) {
-            this(port, check, ProbeOptions.NONE);
-        }
-
         /** Returns the instance as a prober must see it: with this port, this check and these options. */
         public Instance target(Instance instance) {
             return options.carriedBy(Instance.of(instance.serviceName(), new HostPort(instance.host(), port))
@@ -77,12 +73,6 @@ public record NamedCheck(
             throw new InvalidArgument("id", "must have 1 to " + ID_CHARS_MAX + " characters, got " + id.length());
         }
         deregisterAfter.ifPresent(delay -> checkDuration("deregisterAfter", delay));
-    }
-
-    /** Creates a check without details. */
-    public NamedCheck(
-            String id, String name, String notes, Kind kind, CheckStatus initial, Optional<Duration> deregisterAfter) {
-        this(id, name, notes, kind, initial, deregisterAfter, "");
     }
 
     private static void checkDuration(String field, Duration duration) {

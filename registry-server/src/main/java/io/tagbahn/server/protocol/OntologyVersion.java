@@ -9,7 +9,7 @@ package io.tagbahn.server.protocol;
  */
 public record OntologyVersion(String closure, boolean isCurrent) {
 
-    /** What a node of an earlier release reports with its change log. */
+    /** What a node reports with its change log until it has loaded its ontologies. */
     public static final OntologyVersion UNKNOWN = new OntologyVersion("", true);
 
     /** Returns true if a coordinator with this closure can use the node's matches. Otherwise it retries, and then marks its result. */

@@ -19,14 +19,26 @@ import java.util.Set;
  * @param entries the store keys of service names and tags
  * @param classes the C of a statement {@code S a C}
  * @param terms the subject, predicate or object of any statement
+ * @param addresses the {@link RecordHashes#ofAddress hashes} of a host with its main port or a named one
  */
-public record RecordFilter(HashCodes ids, HashCodes services, HashCodes entries, HashCodes classes, HashCodes terms) {
+public record RecordFilter(
+        HashCodes ids, HashCodes services, HashCodes entries, HashCodes classes, HashCodes terms, HashCodes addresses) {
 
     /** Beyond this number of hashes, a request selects all records. */
     public static final int HASHES_MAX = 50_000;
 
+    public static RecordFilter ofAddresses(Set<Integer> hashes) {
+        HashCodes none = new HashCodes(Set.of());
+        return new RecordFilter(none, none, none, none, none, new HashCodes(hashes));
+    }
+
     public boolean selectsNothing() {
-        return ids.isEmpty() && services.isEmpty() && entries.isEmpty() && classes.isEmpty() && terms.isEmpty();
+        return ids.isEmpty()
+                && services.isEmpty()
+                && entries.isEmpty()
+                && classes.isEmpty()
+                && terms.isEmpty()
+                && addresses.isEmpty();
     }
 
     /**
@@ -34,7 +46,18 @@ public record RecordFilter(HashCodes ids, HashCodes services, HashCodes entries,
      * @param hashes the {@link RecordHashes} of both
      */
     public boolean selects(Instance stored, List<String> keys, int[] hashes) {
-        return RecordHashes.meet(hashes, this) || (!terms.isEmpty() && hasTerm(keys, StatementText.start(stored)));
+        return RecordHashes.meet(hashes, this)
+                || (!terms.isEmpty() && hasTerm(keys, StatementText.start(stored)))
+                || (!addresses.isEmpty() && hasAddress(stored, RecordHashes.host(hashes)));
+    }
+
+    private boolean hasAddress(Instance stored, int hostHash) {
+        for (int port : stored.namedPorts().values()) {
+            if (addresses.contains(RecordHashes.ofAddress(hostHash, port))) {
+                return true;
+            }
+        }
+        return addresses.contains(RecordHashes.ofAddress(hostHash, stored.port()));
     }
 
     private boolean hasTerm(List<String> keys, int start) {
@@ -114,7 +137,8 @@ public record RecordFilter(HashCodes ids, HashCodes services, HashCodes entries,
                             new HashCodes(services),
                             new HashCodes(entries),
                             new HashCodes(classes),
-                            new HashCodes(terms)));
+                            new HashCodes(terms),
+                            new HashCodes(Set.of())));
         }
     }
 }

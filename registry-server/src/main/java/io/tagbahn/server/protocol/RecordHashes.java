@@ -49,6 +49,10 @@ public final class RecordHashes {
         return host.toString().hashCode();
     }
 
+    public static int ofAddress(int hostHash, int port) {
+        return 31 * hostHash + port;
+    }
+
     static int ofService(String name) {
         return name.toLowerCase(Locale.ROOT).hashCode();
     }

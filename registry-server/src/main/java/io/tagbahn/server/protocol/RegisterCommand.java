@@ -19,6 +19,7 @@ import java.util.OptionalLong;
  * A registration whose tags the coordinator has parsed, so that other nodes need not parse them again.
  *
  * @param tags distinct, in canonical spelling and in {@link Tag#SPELLING_ORDER}
+ * @param usesCopyRoom whether it may use the room for copies, as a restore or a service that regains its size may
  */
 public record RegisterCommand(
         Instance instance,
@@ -26,7 +27,8 @@ public record RegisterCommand(
         Optional<Duration> lease,
         RegisterMode mode,
         OptionalLong generation,
-        Registrant registrant) {
+        Registrant registrant,
+        boolean usesCopyRoom) {
 
     public RegisterCommand(
             Instance instance,
@@ -34,7 +36,7 @@ public record RegisterCommand(
             Optional<Duration> lease,
             RegisterMode mode,
             OptionalLong generation) {
-        this(instance, tags, lease, mode, generation, Registrant.UNKNOWN);
+        this(instance, tags, lease, mode, generation, Registrant.UNKNOWN, false);
     }
 
     public static RegisterCommand of(RegisterRequest request) {
@@ -57,7 +59,8 @@ public record RegisterCommand(
 
     /** Returns a copy with other tags, which must be in canonical spelling and may be in any order. */
     public RegisterCommand withTags(List<String> newTags) {
-        return new RegisterCommand(instance, inOrder(new ArrayList<>(newTags)), lease, mode, generation, registrant);
+        return new RegisterCommand(
+                instance, inOrder(new ArrayList<>(newTags)), lease, mode, generation, registrant, usesCopyRoom);
     }
 
     private static List<String> inOrder(List<String> all) {
@@ -86,10 +89,14 @@ public record RegisterCommand(
 
     /** Returns a copy with another generation. If it is empty, the primary chooses one. */
     public RegisterCommand withGeneration(OptionalLong newGeneration) {
-        return new RegisterCommand(instance, tags, lease, mode, newGeneration, registrant);
+        return new RegisterCommand(instance, tags, lease, mode, newGeneration, registrant, usesCopyRoom);
     }
 
     public RegisterCommand from(Registrant newRegistrant) {
-        return new RegisterCommand(instance, tags, lease, mode, generation, newRegistrant);
+        return new RegisterCommand(instance, tags, lease, mode, generation, newRegistrant, usesCopyRoom);
+    }
+
+    public RegisterCommand withCopyRoom() {
+        return new RegisterCommand(instance, tags, lease, mode, generation, registrant, true);
     }
 }

@@ -13,7 +13,7 @@ import java.util.OptionalLong;
  * @param selfPreserving whether the response may hold a dead instance. If the call has no namespace, whether any
  *     response may.
  * @param completeRings hashes of the rings for which it has complete data, which may include previous ones
- * @param layout hash of its pending and its current ring; nodes of earlier releases do not send it
+ * @param layout hash of its pending and its current ring
  * @param recovery its recovery from checkpoints
  * @param merging whether it has yet to send its records to returning members; only the response to {@code hello} tells
  * @param full present while its registrations are at their limit of bytes
@@ -40,10 +40,6 @@ public record ReplicaStatus(
             OptionalLong layout,
             RecoveryStatus recovery) {
         this(ring, bootstrapped, selfPreserving, completeRings, layout, recovery, false, Optional.empty());
-    }
-
-    public ReplicaStatus(long ring, boolean bootstrapped, boolean selfPreserving, List<Long> completeRings) {
-        this(ring, bootstrapped, selfPreserving, completeRings, OptionalLong.empty(), RecoveryStatus.NONE);
     }
 
     public ReplicaStatus withSelfPreserving(boolean paused) {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Reads the terms of a statement from a stored entry. A canonical spelling needs no parser, because IRIs contain no angle brackets. */
-final class StatementText {
+public final class StatementText {
 
     private static final String TYPE_INFIX = "> " + Statement.RDF_TYPE.ntriples() + " <";
 
@@ -20,7 +20,7 @@ final class StatementText {
         return key.length() - StoreKeys.plain(key).length();
     }
 
-    static boolean isStatement(String entry, int start) {
+    public static boolean isStatement(String entry, int start) {
         return entry.startsWith("<", start);
     }
 
@@ -30,6 +30,12 @@ final class StatementText {
         return statement.startsWith(TYPE_INFIX, subjectEnd) && statement.endsWith(">")
                 ? Optional.of(statement.substring(subjectEnd + TYPE_INFIX.length(), statement.length() - 1))
                 : Optional.empty();
+    }
+
+    /** Returns the IRIs in a statement that has no prefix of a namespace. */
+    public static List<String> irisOf(String statement) {
+        List<String> terms = termsOf(statement, 0);
+        return terms.getLast().startsWith("\"") ? terms.subList(0, 2) : terms;
     }
 
     /** Returns the three terms. An IRI has no angle brackets, and a literal is in N-Triples syntax. */

@@ -7,13 +7,12 @@ import java.util.OptionalLong;
  * What a state transfer asks of a source.
  *
  * @param heldRing the hash of a ring whose share the requester already has
- * @param holdsEveryEntry whether that share includes every entry; an earlier release can omit no other share
  */
-public record TransferScope(Pass pass, OptionalLong heldRing, boolean holdsEveryEntry) {
+public record TransferScope(Pass pass, OptionalLong heldRing) {
 
     /** An instance's sender is its first home on the current ring, not counting the requester. */
     public enum Pass {
-        /** The only pass of an earlier release, which takes no digests. */
+        /** Whole copies from all records and postings, and no digests. */
         ALL,
         /** The tombstones, and the copies from the records whose sender the source is. */
         COPIES,

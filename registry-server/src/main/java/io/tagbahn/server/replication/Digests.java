@@ -169,7 +169,7 @@ public final class Digests {
     }
 
     private static void add(Map<Ranked, long[]> digests, Ranked of, int bucket, long hash) {
-        digests.computeIfAbsent(of, unused -> new long[Buckets.COUNT])[bucket] += hash;
+        digests.computeIfAbsent(of, _ -> new long[Buckets.COUNT])[bucket] += hash;
     }
 
     /**

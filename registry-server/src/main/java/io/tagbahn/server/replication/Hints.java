@@ -86,7 +86,7 @@ public final class Hints {
     }
 
     public synchronized void add(String node, Change change, long nowNanos) {
-        NodeHints of = byNode.computeIfAbsent(node, unused -> new NodeHints());
+        NodeHints of = byNode.computeIfAbsent(node, _ -> new NodeHints());
         Hint known = of.remove(change.id());
         of.put(known != null && supersedes(known.change(), change) ? known : new Hint(change, nowNanos));
         if (of.hints.size() > perNodeMax) {
@@ -178,7 +178,7 @@ public final class Hints {
             byNode.remove(node);
         }
         recount();
-        return taken;
+        return Collections.unmodifiableList(taken);
     }
 
     public synchronized boolean hasAny(String node) {

@@ -6,6 +6,7 @@ import io.tagbahn.server.service.admin.BackupService;
 import io.tagbahn.server.service.admin.NamespaceService;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.service.lookup.CallersService;
+import io.tagbahn.server.service.lookup.CopyService;
 import io.tagbahn.server.service.lookup.DiscoveryService;
 import io.tagbahn.server.service.lookup.ExplanationService;
 import io.tagbahn.server.service.lookup.QueryService;
@@ -34,6 +35,11 @@ public record Services(
     /** Returns the service that explains lookups, which has no state of its own. */
     public ExplanationService explanations() {
         return new ExplanationService(guard, discovery, queries);
+    }
+
+    /** Returns the service for copies of a namespace's registrations, which has no state of its own. */
+    public CopyService copies() {
+        return new CopyService(guard);
     }
 
     /** Returns the service for conditional changes of instances, which has no state of its own. */

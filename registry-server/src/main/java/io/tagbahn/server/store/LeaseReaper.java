@@ -41,6 +41,7 @@ final class LeaseReaper {
             }
             state.leases().keepLapsed(stored, now.nanos());
         }
+        state.capacity.tick(now);
         state.postings.former.tick(now.nanos());
         state.checkpointed.index().tick();
         boolean more = state.showImported(perTickMax) || due.size() == perTickMax;

@@ -64,12 +64,6 @@ public record LeaseTerms(
         this(leaseDefault, leaseMin, leaseMax, tombstone, operatorStatus, selfPreservation, true);
     }
 
-    /** Creates terms with the default self-preservation. */
-    public LeaseTerms(
-            Duration leaseDefault, Duration leaseMin, Duration leaseMax, Duration tombstone, Duration operatorStatus) {
-        this(leaseDefault, leaseMin, leaseMax, tombstone, operatorStatus, SelfPreservationConfig.DEFAULT);
-    }
-
     int clampedMillis(Optional<Duration> requested) {
         Duration lease = requested.orElse(leaseDefault);
         if (lease.compareTo(leaseMin) < 0) {

@@ -8,6 +8,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegisterMode;
+import io.tagbahn.model.Registrant;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.protocol.HealthVerdict;
@@ -107,7 +108,8 @@ final class LeaseWrites {
         List<String> removed = EntrySets.minus(before, entries);
         state.capacity.checkEntries(entries);
         PostingDiff diff = state.postingDiff(known, state.ownedOf(entries));
-        state.capacity.checkRoom(StoreMemory.Writer.CLIENT, known, instance, entries, diff);
+        state.capacity.checkRoom(StoreMemory.Writer.of(command), known, instance, entries, diff);
+        state.reportRemoval(known, removed, now);
         StoredInstance stored = state.upsert(
                 known, instance, ContentHash.fingerprint(instance, entries), newVerdict(known, command, now), now);
         state.record(stored, entries, diff);
@@ -117,9 +119,12 @@ final class LeaseWrites {
 
     private HealthVerdict newVerdict(@Nullable StoredInstance known, RegisterCommand command, Now now) {
         HealthVerdict previous = known == null ? HealthVerdict.NONE : known.verdict();
+        // A process whose lease has expired before its check ever passed is still starting.
+        boolean isStarting = known == null
+                && state.tombstones.hasNeverPassed(command.instance().id(), now.nanos());
         return InitialVerdicts.registered(
                 command.instance(),
-                command.registrant(),
+                isStarting ? Registrant.NEW_PROCESS : command.registrant(),
                 known == null ? null : known.instance(),
                 previous,
                 () -> state.clock.after(previous.version(), now));
@@ -139,8 +144,9 @@ final class LeaseWrites {
         }
         PostingDiff diff = state.postingDiff(known, state.ownedOf(after));
         if (command.mode() == RegisterMode.ADD) {
-            state.capacity.checkRoom(StoreMemory.Writer.CLIENT, known, known.instance(), after, diff);
+            state.capacity.checkRoom(StoreMemory.Writer.of(command), known, known.instance(), after, diff);
         }
+        state.reportRemoval(known, removed, now);
         state.retag(known, after);
         state.record(known, after, diff);
         int leaseMillis =

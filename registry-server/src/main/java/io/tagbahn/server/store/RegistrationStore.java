@@ -9,6 +9,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
@@ -206,6 +207,11 @@ public final class RegistrationStore {
         reaper.discard(lease, askedNanos, now);
     }
 
+    /** See {@link ShrunkServices#mayRegain}. */
+    public boolean mayRegain(Namespace namespace, ServiceName service) {
+        return state.capacity.shrunk.mayRegain(namespace, service);
+    }
+
     public StoreMemory memory() {
         return state.capacity.memory;
     }
@@ -329,6 +335,11 @@ public final class RegistrationStore {
     /** Returns a reader of one namespace, or of all if none is given. Writer only. */
     public BucketScan scan(Optional<Namespace> namespace) {
         return state.scan(namespace);
+    }
+
+    /** Writer only. */
+    public HealthIndex health() {
+        return state.health;
     }
 
     /** Returns the tombstone of an instance that was explicitly deregistered and is not stored. Writer only. */

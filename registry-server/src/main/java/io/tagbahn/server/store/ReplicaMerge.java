@@ -90,6 +90,7 @@ final class ReplicaMerge {
             return applied(copy.generation());
         }
         List<String> removed = EntrySets.minus(recorded(known), entries);
+        state.reportRemoval(known, removed, now);
         RecordFingerprint fingerprint = merged(known, order, ContentHash.fingerprint(copy.instance(), entries));
         if (known == null && copy.restored()) {
             state.imported.addRestored(copy.instance());
@@ -206,8 +207,7 @@ final class ReplicaMerge {
         }
         List<String> removed = recorded(known);
         state.reportDeparture(known, removal.ended(), now);
-        state.forget(known, now);
-        state.tombstones.put(removal.id(), removal.generation(), removal.ended(), removal.keptMillis(), now.nanos());
+        state.drop(known, removal.generation(), removal.ended(), removal.keptMillis(), now);
         return new ApplyOutcome(ApplyOutcome.Kind.TAKEN, removal.generation(), removed);
     }
 

@@ -4,9 +4,12 @@ package io.tagbahn.server.store;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.limits.SharedLimit;
+import io.tagbahn.server.protocol.FullStore;
 import io.tagbahn.server.protocol.PersistentCopy;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,13 +17,24 @@ import org.jspecify.annotations.Nullable;
 /** Counts the instances of a store and their bytes, and checks a write against the {@link StoreLimits} before it has any effect. Writer only. */
 final class StoreCapacity {
 
+    /** Growth is remembered for at least one such period, and at most two. */
+    private static final Duration PERIOD = Duration.ofHours(1);
+
+    /** A shrunk service takes about 110 bytes, so all of them take less than 3% of the limit. */
+    private static final int BYTES_PER_SHRUNK_SERVICE = 4_096;
+
+    private static final int SHRUNK_SERVICES_MIN = 1_000;
+    private static final int SHRUNK_SERVICES_MAX = 1_000_000;
+
     final StoreMemory memory;
+    final ShrunkServices shrunk;
 
     private final StoreLimits limits;
     private final SharedLimit instanceLimit;
     private final SharedLimit entryLimit;
     private final Postings postings;
     private final PersistentTable persistent;
+    private long period;
 
     StoreCapacity(
             StoreLimits limits,
@@ -34,6 +48,26 @@ final class StoreCapacity {
         this.memory = memory;
         this.postings = postings;
         this.persistent = persistent;
+        this.shrunk = new ShrunkServices((int) Math.max(
+                SHRUNK_SERVICES_MIN, Math.min(SHRUNK_SERVICES_MAX, memory.bytesMax() / BYTES_PER_SHRUNK_SERVICE)));
+    }
+
+    void tick(Now now) {
+        shrunk.tick(now.nanos());
+        long current = Math.floorDiv(now.nanos(), PERIOD.toNanos());
+        if (current != period) {
+            period = current;
+            shrunk.age();
+            memory.age();
+            instanceLimit.age();
+            entryLimit.age();
+            persistent.age();
+        }
+    }
+
+    /** Records that an instance no longer belongs to its service. */
+    void leftService(StoredInstance stored) {
+        shrunk.add(stored.instance(), stored.countSize(0));
     }
 
     void added(StoredInstance stored) {
@@ -42,6 +76,7 @@ final class StoreCapacity {
 
     void removed(StoredInstance stored) {
         instanceLimit.add(StoreKeys.namespace(stored.id()), -1);
+        leftService(stored);
         memory.add(stored.id(), stored.count(0));
         memory.addChecks(stored.countChecks(0));
     }
@@ -53,6 +88,7 @@ final class StoreCapacity {
                 ? 0
                 : StoredBytes.inCommon(stored, copy.record().orElseThrow());
         memory.add(stored.id(), stored.count(bytesOf(stored) - countedTwice));
+        shrunk.add(stored.instance(), stored.countSize(ShrunkServices.sizeOf(stored)));
         memory.addChecks(stored.countChecks(StoredBytes.checks(stored.instance())));
     }
 
@@ -94,9 +130,9 @@ final class StoreCapacity {
             Instance instance,
             List<String> recorded,
             PostingDiff diff) {
-        checkEntryLimit(diff.added());
+        checkEntryLimit(writer, diff.added());
         if (known == null) {
-            checkInstanceLimit(instance.id());
+            checkInstanceLimit(writer, instance.id());
         }
         long growth = slotGrowth(known, instance, recorded, diff);
         // The exact growth takes a lookup for each entry, and matters only near the limit.
@@ -110,18 +146,25 @@ final class StoreCapacity {
         return StoredBytes.ofSlot(instance, recorded, diff.after()) - (known == null ? 0 : bytesOf(known));
     }
 
-    void checkInstanceLimit(InstanceId id) {
-        if (!instanceLimit.allows(StoreKeys.namespace(id), 1)) {
-            throw new InvalidArgument(
-                    "instance", "this node has reached its limit of " + limits.instancesMax() + " instances");
+    void checkInstanceLimit(StoreMemory.Writer writer, InstanceId id) {
+        if (!allows(instanceLimit, limits.instancesMax(), writer, StoreKeys.namespace(id), 1)) {
+            throw FullStore.refusal("a node has reached its limit of " + limits.instancesMax()
+                    + " instances; deregister some or raise limits.instances");
         }
     }
 
-    void checkEntryLimit(List<String> added) {
+    void checkEntryLimit(StoreMemory.Writer writer, List<String> added) {
         int count = postings.names().size() + added.size() > limits.entriesMax() ? postings.countNew(added) : 0;
-        if (count > 0 && !entryLimit.allows(StoreKeys.namespace(added.get(0)), count)) {
-            throw new InvalidArgument(
-                    "serviceTags", "this node would exceed its limit of " + limits.entriesMax() + " entries");
+        if (count > 0 && !allows(entryLimit, limits.entriesMax(), writer, StoreKeys.namespace(added.get(0)), count)) {
+            throw FullStore.refusal("a node would exceed its limit of " + limits.entriesMax()
+                    + " entries; deregister instances or raise limits.entries");
         }
+    }
+
+    /** Applies a limit on a number. Its room for copies is a further quarter. */
+    static boolean allows(SharedLimit limit, long max, StoreMemory.Writer writer, Namespace namespace, int count) {
+        return writer == StoreMemory.Writer.CLIENT
+                ? limit.allows(namespace, count)
+                : limit.total() + count <= max + max / 4;
     }
 }

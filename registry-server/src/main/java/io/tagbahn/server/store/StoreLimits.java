@@ -32,6 +32,17 @@ public record StoreLimits(
         atLeastOne("operatorStatusesMax", operatorStatusesMax);
     }
 
+    public StoreLimits withMemory(MemoryLimits other) {
+        return new StoreLimits(
+                instancesMax,
+                entriesMax,
+                tagsPerRegistrationMax,
+                tagBytesMax,
+                tombstonesMax,
+                operatorStatusesMax,
+                other);
+    }
+
     private static void atLeastOne(String name, int value) {
         if (value < 1) {
             throw new IllegalArgumentException(name + " must be at least 1, got " + value);

@@ -7,6 +7,8 @@ import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.limits.MemoryLimits;
 import io.tagbahn.server.limits.SharedLimit;
 import io.tagbahn.server.protocol.FullStore;
+import io.tagbahn.server.protocol.RegisterCommand;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -17,9 +19,21 @@ public final class StoreMemory {
     /** Who wants to store something. */
     public enum Writer {
         CLIENT,
+        /** A restore, or a service that regains its size. It may use most of the room for copies. */
+        RETURNING,
         /** Another node, or the checkpoint. The write has been acknowledged, so it gets more room. */
-        REPLICA
+        REPLICA;
+
+        static Writer of(RegisterCommand command) {
+            return command.usesCopyRoom() ? RETURNING : CLIENT;
+        }
     }
+
+    /** The most namespaces that a report names. If more are refused, it refuses all. */
+    private static final int REPORTED_MAX = 16;
+
+    /** The part of the room for copies that only they may use, so that acknowledged writes still fit. */
+    private static final int COPIES_ONLY_DIVISOR = 16;
 
     private final MemoryLimits limits;
     private final SharedLimit bytes;
@@ -28,11 +42,12 @@ public final class StoreMemory {
     private volatile long checkBytes;
 
     private volatile BooleanSupplier isRestoring = () -> false;
+    private volatile BooleanSupplier isInheriting = () -> false;
     private volatile boolean isOpening;
 
     StoreMemory(MemoryLimits limits) {
         this.limits = limits;
-        this.bytes = new SharedLimit(limits.bytesMax());
+        this.bytes = new SharedLimit(limits::bytesMax);
     }
 
     public long usedBytes() {
@@ -46,6 +61,14 @@ public final class StoreMemory {
     /** Sets the condition under which copies are this cluster's data from before a restart. It must not take a lock. */
     public void restoresWhen(BooleanSupplier condition) {
         isRestoring = condition;
+    }
+
+    /**
+     * Sets the condition under which this node takes over ranges. Meanwhile it cannot tell growth from the transfer, so nobody
+     * may use the reserve. The condition must not take a lock.
+     */
+    public void inheritsWhen(BooleanSupplier condition) {
+        isInheriting = condition;
     }
 
     /**
@@ -70,7 +93,9 @@ public final class StoreMemory {
 
     /** Records that an instance takes more bytes, or fewer if the amount is negative. */
     public void add(InstanceId id, long amount) {
-        if (amount != 0) {
+        if (amount > 0 && isInheriting.getAsBoolean()) {
+            bytes.inherit(amount);
+        } else if (amount != 0) {
             bytes.add(StoreKeys.namespace(id), amount);
         }
     }
@@ -85,28 +110,50 @@ public final class StoreMemory {
         if (amount <= 0 || isOpening) {
             return true;
         }
-        Namespace namespace = StoreKeys.namespace(id);
-        return writer == Writer.CLIENT
-                ? bytes.allows(namespace, amount)
-                : bytes.allowsWithin(
-                        (isRestoring.getAsBoolean() ? limits.restoredBytesMax() : limits.copyBytesMax()) + checkBytes,
-                        namespace,
-                        amount);
+        return switch (writer) {
+            case CLIENT -> usedBytes() + amount <= clientBytesMax() && bytes.allows(StoreKeys.namespace(id), amount);
+            case RETURNING -> usedBytes() + amount <= returningBytesMax();
+            case REPLICA ->
+                usedBytes() + amount
+                        <= (isRestoring.getAsBoolean() ? limits.restoredBytesMax() : limits.copyBytesMax())
+                                + checkBytes;
+        };
+    }
+
+    private long clientBytesMax() {
+        return isInheriting.getAsBoolean() ? bytesMax() : Math.max(bytesMax(), returningBytesMax());
+    }
+
+    private long returningBytesMax() {
+        long copyBytesMax = limits.copyBytesMax();
+        return copyBytesMax - (copyBytesMax - bytesMax()) / COPIES_ONLY_DIVISOR + checkBytes;
+    }
+
+    /** See {@link SharedLimit#age}. */
+    void age() {
+        bytes.age();
     }
 
     /** @throws io.tagbahn.model.Overloaded unless the amount {@link #fits} */
     void check(Writer writer, InstanceId id, long amount) {
         if (!fits(writer, id, amount)) {
-            throw report().refusal();
+            throw report(List.of()).refusal();
         }
     }
 
-    /** Returns the report for other nodes, if the limit is reached. */
+    /** Returns the report for other nodes, if the limit keeps some namespace from growing. */
     public Optional<FullStore> full() {
-        return usedBytes() < bytesMax() ? Optional.empty() : Optional.of(report());
+        if (usedBytes() < bytesMax()) {
+            return Optional.empty();
+        }
+        List<Namespace> refused = bytes.refused();
+        if (bytes.reserveLeft() == 0 || usedBytes() >= clientBytesMax() || refused.size() > REPORTED_MAX) {
+            return Optional.of(report(List.of()));
+        }
+        return refused.isEmpty() ? Optional.empty() : Optional.of(report(refused));
     }
 
-    private FullStore report() {
-        return new FullStore(limits.bytesMax(), limits.heapBytes(), bytes.soleRefused());
+    private FullStore report(List<Namespace> onlyFor) {
+        return new FullStore(limits.bytesMax(), limits.heapBytes(), onlyFor, usedBytes() < returningBytesMax());
     }
 }

@@ -40,6 +40,7 @@ final class StoreState {
     final PersistentTable persistent;
     final HybridClock clock = new HybridClock();
     final CheckedInstances checked = new CheckedInstances();
+    final HealthIndex health = new HealthIndex(this);
     final HeldLeases held = new HeldLeases(this::find);
     final ImportedCopies imported = new ImportedCopies();
     final CheckpointedLeases checkpointed = new CheckpointedLeases(this);
@@ -183,6 +184,7 @@ final class StoreState {
     }
 
     /** Returns the entries that this node owns; the same list if it owns all entries. */
+    @SuppressWarnings("ReferenceEquality") // compares identities
     List<String> ownedOf(List<String> entries) {
         if (owned == ALL) {
             return entries;
@@ -216,6 +218,8 @@ final class StoreState {
         }
         if (known == null) {
             imported.add(instance);
+        } else if (!known.instance().serviceName().equals(instance.serviceName())) {
+            capacity.leftService(known);
         }
         change(stored, instance);
         confirm(stored);
@@ -240,6 +244,7 @@ final class StoreState {
         markChanged(stored);
         publishView(stored, instance);
         checked.update(stored);
+        health.update(stored);
     }
 
     private void publishView(StoredInstance stored, Instance instance) {
@@ -347,6 +352,7 @@ final class StoreState {
         if (!stored.isHome()) {
             stored.home(true);
             checked.update(stored);
+            health.update(stored);
         }
     }
 
@@ -378,6 +384,7 @@ final class StoreState {
             stored.home(false);
             checkpointed.restored(stored, false);
             checked.update(stored);
+            health.update(stored);
             stored.clearEnding();
             stored.leaseMillis(0);
             stored.entries(StoredInstance.NONE, stored.posted());
@@ -402,10 +409,26 @@ final class StoreState {
         }
     }
 
+    /** Reports that an instance loses entries, if this node has its record. Call before the record is changed. */
+    void reportRemoval(@Nullable StoredInstance stored, List<String> removed, Now now) {
+        if (stored != null && stored.isHome() && !removed.isEmpty()) {
+            departures.untagged(stored.instance(), removed, stored.generation(), clock.millis(now));
+        }
+    }
+
     /** Removes an instance and writes a tombstone. */
     void drop(StoredInstance stored, long generation, boolean leaseEnded, Now now) {
+        drop(stored, generation, leaseEnded, Long.MAX_VALUE, now);
+    }
+
+    /** @param keptMillis the tombstone's lifetime */
+    void drop(StoredInstance stored, long generation, boolean leaseEnded, long keptMillis, Now now) {
+        boolean hasNeverPassed = stored.verdict().awaitsFirstPass();
         forget(stored, now);
-        tombstones.put(stored.id(), generation, leaseEnded, Long.MAX_VALUE, now.nanos());
+        tombstones.put(stored.id(), generation, leaseEnded, keptMillis, now.nanos());
+        if (hasNeverPassed) {
+            tombstones.markNeverPassed(stored.id(), now.nanos());
+        }
     }
 
     /**

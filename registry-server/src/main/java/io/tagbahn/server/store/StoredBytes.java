@@ -4,6 +4,7 @@ package io.tagbahn.server.store;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.limits.Heap;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.NamedChecks;
 import io.tagbahn.server.protocol.PersistentCopy;
@@ -16,33 +17,33 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Estimates of the heap that registrations take, including the indexes and digests that follow the store. They assume
- * compressed references, and err on the high side. {@code FullRegistryIT} compares them with a real heap.
+ * Estimates of the heap that registrations take, including the indexes and digests that follow the store. They err on the
+ * high side, with references of either size. {@code FullRegistryIT} compares them with a real heap.
  */
 public final class StoredBytes {
 
     /** A string's two objects, without its characters. */
-    private static final int STRING_BYTES = 44;
+    private static final int STRING_BYTES = bySizeOfReferences(44, 52);
 
     /** The objects of an {@link Instance} and its address. */
-    private static final int INSTANCE_BYTES = 200;
+    private static final int INSTANCE_BYTES = bySizeOfReferences(200, 270);
 
     /** A slot, its view, its lease, its place in the tables, and its digests for anti-entropy. */
-    private static final int SLOT_BYTES = 420;
+    private static final int SLOT_BYTES = bySizeOfReferences(420, 560);
 
     /** An entry's place in the postings, in the sorted names and in the index of tags. */
-    private static final int ENTRY_BYTES = 140;
+    private static final int ENTRY_BYTES = bySizeOfReferences(140, 190);
 
     /** The references between an instance and one of its entries. */
-    private static final int POSTING_BYTES = 9;
+    private static final int POSTING_BYTES = bySizeOfReferences(9, 17);
 
     /** An entry's reference and hash in a record. */
-    private static final int RECORD_ENTRY_BYTES = 8;
+    private static final int RECORD_ENTRY_BYTES = bySizeOfReferences(8, 12);
 
     /** The objects of a persistent registration or its tombstone, in the table and in the log's writer. */
-    private static final int PERSISTENT_BYTES = 260;
+    private static final int PERSISTENT_BYTES = bySizeOfReferences(260, 350);
 
-    private static final int MAP_ENTRY_BYTES = 16;
+    private static final int MAP_ENTRY_BYTES = bySizeOfReferences(16, 32);
 
     /** The state of a health check, and the longest output that it may yet produce. */
     static final int CHECK_BYTES = 1_500;
@@ -53,6 +54,10 @@ public final class StoredBytes {
     private static final int STATUS_CHARS_MAX = 16;
 
     private StoredBytes() {}
+
+    private static int bySizeOfReferences(int compressedBytes, int uncompressedBytes) {
+        return Heap.HAS_COMPRESSED_REFERENCES ? compressedBytes : uncompressedBytes;
+    }
 
     /** One character beyond Latin-1 doubles the size of a string. */
     static long ofText(String text) {
@@ -82,7 +87,7 @@ public final class StoredBytes {
                 + ofPlace(locality.zone())
                 + ofPlace(locality.region());
         for (String port : instance.namedPorts().keySet()) {
-            bytes += 2 * MAP_ENTRY_BYTES + ofText(port);
+            bytes += 2L * MAP_ENTRY_BYTES + ofText(port);
         }
         for (Map.Entry<String, String> entry : instance.metadata().entrySet()) {
             if (!entry.getKey().equals(EUREKA_STATUS) || entry.getValue().length() > STATUS_CHARS_MAX) {

@@ -2,6 +2,7 @@
 package io.tagbahn.server.store;
 
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.server.protocol.Change;
@@ -82,8 +83,16 @@ final class StoredInstance implements Posting {
     /** The bytes that {@link StoreMemory} has counted for this slot. */
     private int countedBytes;
 
-    /** The health checks among them. */
+    /** The size that {@link ShrunkServices} has counted for this slot. */
+    private int countedSize;
+
+    /** The health checks among the counted bytes. */
     private byte countedChecks;
+
+    /** The tally of the {@link HealthIndex} that includes this slot, and what the slot adds to it. */
+    private HealthIndex.@Nullable Tally tally;
+
+    private InstanceCounts counted = InstanceCounts.NONE;
 
     StoredInstance(Instance instance) {
         this.instance = instance;
@@ -323,11 +332,31 @@ final class StoredInstance implements Posting {
         return change;
     }
 
+    /** Sets the slot's share of its service's size, and returns by how much it has changed. */
+    long countSize(long size) {
+        long change = size - countedSize;
+        countedSize = Math.toIntExact(size);
+        return change;
+    }
+
     /** Sets the number of the slot's health checks, and returns by how much it has changed. */
     int countChecks(long checks) {
         int before = countedChecks;
         countedChecks = (byte) Math.min(checks, Byte.MAX_VALUE);
         return countedChecks - before;
+    }
+
+    HealthIndex.@Nullable Tally tally() {
+        return tally;
+    }
+
+    InstanceCounts counted() {
+        return counted;
+    }
+
+    void countIn(HealthIndex.@Nullable Tally newTally, InstanceCounts newCounted) {
+        tally = newTally;
+        counted = newCounted;
     }
 
     int leasePosition() {

@@ -39,6 +39,10 @@ final class Tombstones {
     private final long[] generations;
     private final long[] expiresAtNanos;
     private final BitSet ended;
+
+    /** The instances that were still hidden, because their checks had never passed. */
+    private final BitSet neverPassed = new BitSet();
+
     /**
      * Open-addressing hash table of ring positions plus one; 0 is a free slot. Two to four times the size of the ring.
      */
@@ -99,6 +103,19 @@ final class Tombstones {
         return position != NONE && ended.get(position);
     }
 
+    /** Notes that the instance of a tombstone was hidden until its check passes, and that it never did. */
+    void markNeverPassed(InstanceId id, long nowNanos) {
+        int position = find(id, nowNanos);
+        if (position != NONE) {
+            neverPassed.set(position);
+        }
+    }
+
+    boolean hasNeverPassed(InstanceId id, long nowNanos) {
+        int position = find(id, nowNanos);
+        return position != NONE && neverPassed.get(position);
+    }
+
     Optional<Tombstone> get(InstanceId id, long nowNanos) {
         int position = find(id, nowNanos);
         return position == NONE ? Optional.empty() : Optional.of(tombstone(id, position, nowNanos));
@@ -150,6 +167,7 @@ final class Tombstones {
         if (generation == before && !leaseEnded) {
             byLease = false;
         }
+        boolean keepsMark = newest == before && hasNeverPassed(id, nowNanos);
         byte[] text = id.value().getBytes(StandardCharsets.UTF_8);
         while (count == hashes.length || idBytesUsed + text.length > idBytes.length) {
             evictOrSpareOldest();
@@ -157,7 +175,7 @@ final class Tombstones {
         long kept = keptMillis >= lifetimeNanos / NANOS_PER_MILLI ? lifetimeNanos : keptMillis * NANOS_PER_MILLI;
         int replaced = table[slotOf(hash(id))] - 1;
         long keptBefore = before == 0 || replaced < 0 ? 0 : expiresAtNanos[replaced] - nowNanos;
-        append(id, text, newest, nowNanos + Math.max(kept, keptBefore), byLease);
+        append(id, text, newest, nowNanos + Math.max(kept, keptBefore), byLease, keepsMark);
         if (!byLease) {
             deregistrations.accept(id);
         }
@@ -176,11 +194,13 @@ final class Tombstones {
                     id.value().getBytes(StandardCharsets.UTF_8),
                     generations[position],
                     expiresAtNanos[position],
-                    ended.get(position));
+                    ended.get(position),
+                    neverPassed.get(position));
         }
     }
 
-    private void append(InstanceId id, byte[] text, long generation, long expiresNanos, boolean byLease) {
+    private void append(
+            InstanceId id, byte[] text, long generation, long expiresNanos, boolean byLease, boolean hasNeverPassed) {
         long hash = hash(id);
         int position = (oldest + count) % hashes.length;
         write(position, text);
@@ -190,6 +210,7 @@ final class Tombstones {
         generations[position] = generation;
         expiresAtNanos[position] = expiresNanos;
         ended.set(position, byLease);
+        neverPassed.set(position, hasNeverPassed);
         table[slotOf(hash)] = position + 1;
         chain(position, Buckets.of(id));
     }

@@ -2,6 +2,7 @@
 package io.tagbahn.server.swim;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -161,7 +162,7 @@ final class FailureDetector {
                 }
             }
             round = new ArrayList<>(table.live());
-            Shuffle.shuffle(round, random);
+            Collections.shuffle(round, random);
             at = 0;
         }
         return null;

@@ -6,6 +6,7 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.server.protocol.Refusal;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -127,7 +128,7 @@ final class Joiner {
         all.addAll(remembered);
         all.remove(self.node().gossip());
         candidates = new ArrayList<>(all);
-        Shuffle.shuffle(candidates, random);
+        Collections.shuffle(candidates, random);
     }
 
     /** Records that a node responded or pushed its state. */

@@ -6,6 +6,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -60,6 +61,17 @@ public record NodeRecord(
                 + locality.region()
                         .map(name -> Validation.text("region", name, 1, Locality.BYTES_MAX))
                         .orElse(0);
+    }
+
+    /** Returns the record with which the sender of a stream message describes itself. Empty if there is none, or the message is malformed. */
+    public static Optional<NodeRecord> senderOf(byte[] streamMessage) {
+        return StreamCodec.decode(streamMessage).flatMap(message -> switch (message) {
+            case StreamMessage.Request request -> Optional.of(request.self().node());
+            case StreamMessage.Same same -> Optional.of(same.self().node());
+            case StreamMessage.FullState state -> Optional.of(state.self().node());
+            case StreamMessage.Push push -> Optional.of(push.self().node());
+            default -> Optional.empty();
+        });
     }
 
     /** Returns a copy with other metadata. */

@@ -10,9 +10,4 @@ record Packet(String cluster, String sender, Optional<ClusterStamp> stamp, List<
     Packet {
         messages = List.copyOf(messages);
     }
-
-    /** Creates a packet from a release without cluster ids. */
-    Packet(String cluster, String sender, List<Message> messages) {
-        this(cluster, sender, Optional.empty(), messages);
-    }
 }

@@ -42,35 +42,43 @@ final class PacketCodec {
     static byte[] encode(Message message) {
         WireWriter body = new WireWriter();
         int kind;
-        if (message instanceof Message.Ping ping) {
-            kind = PING;
-            body.field(1, ping.seq()).field(2, ping.target());
-        } else if (message instanceof Message.PingReq request) {
-            kind = PING_REQ;
-            body.field(1, request.seq()).field(2, request.target()).field(3, Fields.encoded(request.address()));
-        } else if (message instanceof Message.Ack ack) {
-            kind = ACK;
-            body.field(1, ack.seq()).field(2, ack.target());
-        } else if (message instanceof Message.Nack nack) {
-            kind = NACK;
-            body.field(1, nack.seq());
-        } else if (message instanceof Claim.Alive alive) {
-            kind = ALIVE;
-            body.raw(RecordCodec.encode(alive));
-        } else if (message instanceof Claim.Suspect suspect) {
-            kind = SUSPECT;
-            body.field(1, suspect.subject()).field(2, suspect.incarnation()).field(3, suspect.accuser());
-            if (suspect.evidence() == Evidence.REFUSED) {
-                body.field(4, 1);
+        switch (message) {
+            case Message.Ping ping -> {
+                kind = PING;
+                body.field(1, ping.seq()).field(2, ping.target());
             }
-        } else if (message instanceof Claim.Dead dead) {
-            kind = DEAD;
-            body.field(1, dead.subject()).field(2, dead.incarnation()).field(3, dead.accuser());
-        } else if (message instanceof Claim.Left left) {
-            kind = LEFT;
-            body.field(1, left.subject()).field(2, left.incarnation());
-        } else {
-            throw new IllegalArgumentException("cannot encode " + message);
+            case Message.PingReq request -> {
+                kind = PING_REQ;
+                body.field(1, request.seq()).field(2, request.target()).field(3, Fields.encoded(request.address()));
+            }
+            case Message.Ack ack -> {
+                kind = ACK;
+                body.field(1, ack.seq()).field(2, ack.target());
+            }
+            case Message.Nack nack -> {
+                kind = NACK;
+                body.field(1, nack.seq());
+            }
+            case Claim.Alive alive -> {
+                kind = ALIVE;
+                body.raw(RecordCodec.encode(alive));
+            }
+            case Claim.Suspect suspect -> {
+                kind = SUSPECT;
+                body.field(1, suspect.subject()).field(2, suspect.incarnation()).field(3, suspect.accuser());
+                if (suspect.evidence() == Evidence.REFUSED) {
+                    body.field(4, 1);
+                }
+            }
+            case Claim.Dead dead -> {
+                kind = DEAD;
+                body.field(1, dead.subject()).field(2, dead.incarnation()).field(3, dead.accuser());
+            }
+            case Claim.Left left -> {
+                kind = LEFT;
+                body.field(1, left.subject()).field(2, left.incarnation());
+            }
+            default -> throw new IllegalArgumentException("cannot encode " + message);
         }
         return new WireWriter().octet(kind).slice(body.bytes()).bytes();
     }

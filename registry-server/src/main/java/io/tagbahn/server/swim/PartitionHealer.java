@@ -5,6 +5,7 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.MemberState;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -143,7 +144,7 @@ final class PartitionHealer {
         }
         peersVersion = rules.version();
         List<MemberEntry> peers = new ArrayList<>(table.live());
-        Shuffle.shuffle(peers, random);
+        Collections.shuffle(peers, random);
         // Lost seeds are included so that, after a restart, this node still knows them as former members.
         Stream<HostPort> live = peers.stream().limit(PERSISTED_PEERS_MAX).map(MemberEntry::address);
         outbox.add(new Effect.PersistPeers(

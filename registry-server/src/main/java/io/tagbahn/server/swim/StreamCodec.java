@@ -46,38 +46,40 @@ final class StreamCodec {
 
     static byte[] encode(StreamMessage message) {
         WireWriter out = new WireWriter().octet(PacketCodec.VERSION);
-        if (message instanceof StreamMessage.Request request) {
-            out.octet(REQUEST)
-                    .field(SELF, RecordCodec.encode(request.self()))
-                    .field(JOINING, request.joining() ? 1 : 0)
-                    .field(DIGEST, request.digest() & Long.MAX_VALUE);
-        } else if (message instanceof StreamMessage.Same same) {
-            out.octet(SAME).field(SELF, RecordCodec.encode(same.self())).field(JOINING, same.joining() ? 1 : 0);
-        } else if (message instanceof StreamMessage.FullState fullState) {
-            out.octet(FULL_STATE)
-                    .field(SELF, RecordCodec.encode(fullState.self()))
-                    .field(JOINING, fullState.joining() ? 1 : 0);
-            entries(out, fullState.entries());
-        } else if (message instanceof StreamMessage.Push push) {
-            out.octet(PUSH).field(SELF, RecordCodec.encode(push.self())).field(JOINING, push.joining() ? 1 : 0);
-            entries(out, push.entries());
-        } else if (message instanceof StreamMessage.Taken taken) {
-            out.octet(TAKEN).field(SELF, RecordCodec.encode(taken.holder())).field(JOINING, taken.joining() ? 1 : 0);
-        } else if (message instanceof StreamMessage.StreamPing ping) {
-            out.octet(PING).field(SENDER, ping.sender()).field(TARGET, ping.target());
-        } else if (message instanceof StreamMessage.StreamAck ack) {
-            out.octet(ACK).field(TARGET, ack.target());
-        } else if (message instanceof StreamMessage.DeathQuery query) {
-            out.octet(DEATH_QUERY).field(SENDER, query.sender());
-        } else if (message instanceof StreamMessage.DeathReply reply) {
-            out.octet(DEATH_REPLY);
-            if (reply.incarnation().isPresent()) {
-                out.field(DECLARED_DEAD, reply.incarnation().getAsLong());
+        switch (message) {
+            case StreamMessage.Request request ->
+                out.octet(REQUEST)
+                        .field(SELF, RecordCodec.encode(request.self()))
+                        .field(JOINING, request.joining() ? 1 : 0)
+                        .field(DIGEST, request.digest() & Long.MAX_VALUE);
+            case StreamMessage.Same same ->
+                out.octet(SAME).field(SELF, RecordCodec.encode(same.self())).field(JOINING, same.joining() ? 1 : 0);
+            case StreamMessage.FullState fullState -> {
+                out.octet(FULL_STATE)
+                        .field(SELF, RecordCodec.encode(fullState.self()))
+                        .field(JOINING, fullState.joining() ? 1 : 0);
+                entries(out, fullState.entries());
             }
-        } else if (message instanceof StreamMessage.OtherCluster) {
-            out.octet(OTHER_CLUSTER);
-        } else {
-            throw new IllegalArgumentException("cannot encode " + message);
+            case StreamMessage.Push push -> {
+                out.octet(PUSH).field(SELF, RecordCodec.encode(push.self())).field(JOINING, push.joining() ? 1 : 0);
+                entries(out, push.entries());
+            }
+            case StreamMessage.Taken taken ->
+                out.octet(TAKEN)
+                        .field(SELF, RecordCodec.encode(taken.holder()))
+                        .field(JOINING, taken.joining() ? 1 : 0);
+            case StreamMessage.StreamPing ping ->
+                out.octet(PING).field(SENDER, ping.sender()).field(TARGET, ping.target());
+            case StreamMessage.StreamAck ack -> out.octet(ACK).field(TARGET, ack.target());
+            case StreamMessage.DeathQuery query -> out.octet(DEATH_QUERY).field(SENDER, query.sender());
+            case StreamMessage.DeathReply reply -> {
+                out.octet(DEATH_REPLY);
+                if (reply.incarnation().isPresent()) {
+                    out.field(DECLARED_DEAD, reply.incarnation().getAsLong());
+                }
+            }
+            case StreamMessage.OtherCluster _ -> out.octet(OTHER_CLUSTER);
+            default -> throw new IllegalArgumentException("cannot encode " + message);
         }
         return out.field(CLUSTER, message.cluster()).bytes();
     }

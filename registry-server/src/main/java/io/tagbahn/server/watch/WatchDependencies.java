@@ -5,13 +5,14 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.StoreKeys;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.ConceptHistory.LastMeaning;
-import io.tagbahn.semantics.PlainNames;
+import io.tagbahn.semantics.internal.ConceptHistory.LastMeaning;
+import io.tagbahn.semantics.internal.PlainNames;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.inference.QueryPlan;
 import io.tagbahn.server.inference.Visibility;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -41,14 +42,14 @@ final class WatchDependencies {
     /** The queries with a term that keeps its last meaning. */
     private final Set<WatchTarget> outdated = new LinkedHashSet<>();
 
-    private Closure closure = Closure.empty();
+    private TermClosure closure = TermClosure.empty();
 
     int outdated() {
         return outdated.size();
     }
 
     /** Sets a new closure, and returns the queries whose results may change with it. */
-    List<WatchTarget> closure(Closure now) {
+    List<WatchTarget> closure(TermClosure now) {
         List<WatchTarget> inferred = partsOf.keySet().stream()
                 .filter(target -> !(target instanceof WatchTarget.Entries entries)
                         || entries.visibility().isLimited())
@@ -165,6 +166,6 @@ final class WatchDependencies {
         } catch (InvalidArgument | NotReady unresolved) {
             return Set.of(); // the query fails until the closure changes
         }
-        return parts;
+        return Collections.unmodifiableSet(parts);
     }
 }

@@ -455,14 +455,14 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
 
     /**
      * After a transient failure, readers that have a result keep waiting. A permanent failure is reported to all
-     * readers.
+     * readers, and so is one while nodes are cut off, which would leave them with an outdated result and no mark.
      */
     private void failed(Subscription subscription, Throwable failure) {
         boolean isPermanent = failure instanceof InvalidArgument;
         subscription.stale = true;
         subscription.failure = failure;
         for (Subscription.Reader reader : List.copyOf(subscription.readers)) {
-            if (isPermanent || reader.token.isEmpty()) {
+            if (isPermanent || reader.token.isEmpty() || !cluster.isolation().isNone()) {
                 readers.fail(subscription, reader, failure);
             }
         }

@@ -3,8 +3,8 @@ package io.tagbahn.server.watch;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.cache.Topics;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,10 +26,10 @@ final class WatchIndex {
     private final Map<String, Set<WatchTarget>> byEntry = new HashMap<>();
     private final Map<String, Set<WatchTarget.Semantic>> byTopic = new HashMap<>();
     private final Set<WatchTarget.Semantic> semanticTargets = new LinkedHashSet<>();
-    private Closure closure = Closure.empty();
+    private TermClosure closure = TermClosure.empty();
 
     /** Sets the closure, and reindexes the semantic queries if it changed. */
-    void closure(Closure now) {
+    void closure(TermClosure now) {
         if (closure.version().equals(now.version())) {
             return;
         }

@@ -30,9 +30,12 @@ record WatchQueries(Cluster cluster, ClusterInference inference, OntologyReplica
 
     /** Returns true if the target's results are incomplete for a cause that will not pass within seconds. */
     boolean staysIncomplete(WatchTarget target) {
-        return cluster.isRecovering() || (!(target instanceof WatchTarget.Entries) && ontologies.isLate());
+        return cluster.isRecovering()
+                || !cluster.isolation().isNone()
+                || (!(target instanceof WatchTarget.Entries) && ontologies.isLate());
     }
 
+    /** Isolation can last, so it marks an empty result instead of withholding it. A reader would keep its last instance otherwise. */
     private CompletionStage<WatchAnswer> runOnce(WatchTarget target, Set<String> followed, long deadlineNanos) {
         if (target instanceof WatchTarget.Entries exact) {
             return Fallback.entries(
@@ -45,7 +48,7 @@ record WatchQueries(Cluster cluster, ClusterInference inference, OntologyReplica
                                     .thenApply(found -> visibility
                                             .visible(exact.entries(), found)
                                             .where(exact.where())))
-                    .thenApply(WatchAnswer::of);
+                    .thenApply(found -> WatchAnswer.of(found.marked(cluster.isolation())));
         }
 
         if (target instanceof WatchTarget.Semantic semantic) {
@@ -55,13 +58,13 @@ record WatchQueries(Cluster cluster, ClusterInference inference, OntologyReplica
                                     semantic.query(), semantic.selector(), semantic.since(), visibility, deadlineNanos))
                     .thenApply(
                             found -> ReadGap.refuseIfEmpty(found, found.found().isEmpty(), found.diagnostics()))
-                    .thenApply(WatchAnswer::of);
+                    .thenApply(found -> WatchAnswer.of(found.marked(cluster.isolation())));
         }
         if (target instanceof WatchTarget.Query query) {
             return Fallback.query(
                             target.visibility(),
                             visibility -> inference.query(query.query(), query.since(), visibility, deadlineNanos))
-                    .thenApply(found -> WatchAnswer.of(query.query(), found));
+                    .thenApply(found -> WatchAnswer.of(query.query(), found.marked(cluster.isolation())));
         }
         throw new IllegalArgumentException("unknown watch target: " + target);
     }

@@ -5,9 +5,9 @@ import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.Where;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.ConceptHistory.LastMeaning;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.internal.ConceptHistory.LastMeaning;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.inference.Visibility;
 import java.util.List;
@@ -36,7 +36,7 @@ public sealed interface WatchTarget {
     }
 
     /** Returns the last meanings of the terms that have become unknown or ambiguous since the watch began. */
-    default List<LastMeaning> kept(Closure closure) {
+    default List<LastMeaning> kept(TermClosure closure) {
         return List.of();
     }
 
@@ -84,7 +84,7 @@ public sealed interface WatchTarget {
         }
 
         @Override
-        public List<LastMeaning> kept(Closure closure) {
+        public List<LastMeaning> kept(TermClosure closure) {
             return since.kept(query.pattern().spelling(), closure).stream().toList();
         }
 
@@ -111,7 +111,7 @@ public sealed interface WatchTarget {
         }
 
         @Override
-        public List<LastMeaning> kept(Closure closure) {
+        public List<LastMeaning> kept(TermClosure closure) {
             return terms(query).stream()
                     .flatMap(term -> since.kept(term, closure).stream())
                     .toList();

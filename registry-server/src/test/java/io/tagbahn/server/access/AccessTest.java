@@ -9,7 +9,7 @@ import io.tagbahn.model.Scope;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.TokenRequest;
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.charset.StandardCharsets;
@@ -25,10 +25,8 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("new-jdk")
 class AccessTest {
 
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
@@ -122,12 +120,12 @@ class AccessTest {
     @Test
     void missingTokenIsUnauthenticatedUnlessAnonymousReadsAreAllowed() {
         Principal nobody = access.caller(Optional.empty());
-        assertRefused(() -> Permissions.READ.check(nobody, Closure::empty), Unauthorized.Reason.NO_TOKEN);
-        assertRefused(() -> Permissions.ANY_TOKEN.check(nobody, Closure::empty), Unauthorized.Reason.NO_TOKEN);
+        assertRefused(() -> Permissions.READ.check(nobody, TermClosure::empty), Unauthorized.Reason.NO_TOKEN);
+        assertRefused(() -> Permissions.ANY_TOKEN.check(nobody, TermClosure::empty), Unauthorized.Reason.NO_TOKEN);
         Access reading = new Access(AccessMode.TOKENS, true, () -> tokens, () -> true, () -> now);
         Principal reader = reading.caller(Optional.empty());
-        Permissions.READ.check(reader, Closure::empty);
-        assertRefused(() -> Permissions.REGISTER.check(reader, Closure::empty), Unauthorized.Reason.NO_TOKEN);
+        Permissions.READ.check(reader, TermClosure::empty);
+        assertRefused(() -> Permissions.REGISTER.check(reader, TermClosure::empty), Unauthorized.Reason.NO_TOKEN);
     }
 
     @Test

@@ -17,11 +17,11 @@ import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.TokenRequest;
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.OntologyLimits;
-import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.semantics.RdfFormat;
+import io.tagbahn.semantics.internal.OntologyParser;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -38,7 +38,7 @@ class PermissionsTest {
 
     private static final String NS = "http://example.org/works#";
 
-    private static final Closure CLOSURE = closure("""
+    private static final TermClosure CLOSURE = closure("""
             @prefix : <http://example.org/works#> .
             @prefix rdfs: <http://www.w3.org/2000/01/rdf-schema#> .
             @prefix owl: <http://www.w3.org/2002/07/owl#> .
@@ -50,8 +50,8 @@ class PermissionsTest {
             :pays owl:inverseOf :paidFor .
             """);
 
-    private static Closure closure(String turtle) {
-        return Closure.of(List.of(new OntologyParser(OntologyLimits.DEFAULT)
+    private static TermClosure closure(String turtle) {
+        return TermClosure.of(List.of(new OntologyParser(OntologyLimits.DEFAULT)
                 .parse(
                         new Iri("http://example.org/works"),
                         RdfFormat.ofMediaType("text/turtle"),
@@ -228,7 +228,7 @@ class PermissionsTest {
         String taxonomy = "ontology: http://example.org/works\nconcepts: {Book: {}, Novel: {is-a: Book}, Money: {}}\n";
         Principal caller =
                 limited(new TokenLimits(List.of("till"), List.of(), List.of(), List.of(new Iri(NS + "Book"))));
-        Closure on = taxonomy(taxonomy + "concept-tags: true");
+        TermClosure on = taxonomy(taxonomy + "concept-tags: true");
 
         registration("till", "Novel").check(caller, () -> on);
 
@@ -240,8 +240,8 @@ class PermissionsTest {
                 .isInstanceOf(Unauthorized.class);
     }
 
-    private static Closure taxonomy(String yaml) {
-        return Closure.of(List.of(
+    private static TermClosure taxonomy(String yaml) {
+        return TermClosure.of(List.of(
                 new OntologyReader().read(yaml.getBytes(StandardCharsets.UTF_8)).ontology()));
     }
 

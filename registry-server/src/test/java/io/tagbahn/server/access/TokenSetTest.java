@@ -138,14 +138,15 @@ class TokenSetTest {
     }
 
     @Test
-    void onlyRevokedAndExpiredTokensAreEventuallyForgotten() {
+    void onlyExpiredTokensAreEventuallyForgotten() {
         Token holds = token(TokenLimits.NONE, Optional.empty(), Optional.empty());
         Token revoked =
                 token(TokenLimits.NONE, Optional.empty(), Optional.empty()).revokedAt(NOW);
         Token ended = token(TokenLimits.NONE, Optional.of(Duration.ofSeconds(1)), Optional.empty());
         TokenSet set = TokenSet.EMPTY.with(List.of(holds, revoked, ended));
         assertThat(set.purge(NOW.plus(TokenSet.RETENTION)).size()).isEqualTo(3);
-        assertThat(set.purge(NOW.plus(TokenSet.RETENTION).plusSeconds(2)).all()).containsExactly(holds);
+        assertThat(set.purge(NOW.plus(TokenSet.RETENTION).plusSeconds(2)).all())
+                .containsExactlyInAnyOrder(holds, revoked);
     }
 
     @Test

@@ -14,8 +14,8 @@ import io.tagbahn.model.Selector;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.SelectionReport;
-import io.tagbahn.semantics.description.JudgedDescriptions;
+import io.tagbahn.semantics.internal.SelectionReport;
+import io.tagbahn.semantics.internal.description.JudgedDescriptions;
 import io.tagbahn.server.inference.MeaningSince;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,16 +121,6 @@ final class CallerLogTest {
         nowMillis += 60_001;
         report(1, nowMillis, "urn:later");
         assertThat(reports()).flatMap(each -> each.report().tags()).containsExactly("urn:later");
-    }
-
-    @Test
-    void earlierReleaseFindsAReportByTheDigestOfItsLookup() {
-        report(1, nowMillis, "urn:acme");
-        Set<Integer> digests = Set.of(RowSelection.digest(reports().get(0).asLookup()));
-        RowSelection selection = new RowSelection(Set.of(PROD), OptionalLong.empty(), Optional.of(digests), false);
-
-        assertThat(log.page(selection, OptionalLong.empty(), Ledger.EMPTY).lookups())
-                .hasSize(1);
     }
 
     @Test

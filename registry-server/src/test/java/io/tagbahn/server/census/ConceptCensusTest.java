@@ -11,9 +11,9 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Statement;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.Concepts;
 import io.tagbahn.semantics.OntologyReader;
+import io.tagbahn.semantics.internal.Concepts;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.cluster.read.ServiceCensus;
 import io.tagbahn.server.protocol.GroupCount;
 import io.tagbahn.server.protocol.Grouping;
@@ -44,7 +44,8 @@ final class ConceptCensusTest {
 
     private static Concepts concepts() {
         byte[] yaml = "ontology: urn:shop\nconcepts: {payment: {services: cards}}".getBytes(StandardCharsets.UTF_8);
-        return Closure.of(List.of(new OntologyReader().read(yaml).ontology())).concepts();
+        return TermClosure.of(List.of(new OntologyReader().read(yaml).ontology()))
+                .concepts();
     }
 
     private CompletionStage<ServiceCensus.Groups> groups(Grouping grouping) {

@@ -133,7 +133,7 @@ final class DurableWorkload {
     }
 
     private void register(Slot slot, SimulatedNode node) {
-        NamedCheck check = new NamedCheck("ttl", "", "", new NamedCheck.Ttl(TTL), slot.initial, Optional.empty());
+        NamedCheck check = new NamedCheck("ttl", "", "", new NamedCheck.Ttl(TTL), slot.initial, Optional.empty(), "");
         Instance instance = new NamedChecks(List.of(check))
                 .declaredBy(Instance.of(new ServiceName(SERVICE), HostPort.parse("10.0.0.1:80"))
                         .withId(slot.id));

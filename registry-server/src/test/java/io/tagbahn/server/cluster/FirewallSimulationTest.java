@@ -7,7 +7,6 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
-import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.read.LookupResult;
@@ -24,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.apache.thrift.TException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,7 +41,7 @@ final class FirewallSimulationTest {
     private static final Duration RECOVERY = Duration.ofSeconds(10);
     private static final int NODES_MAX = 5;
 
-    private enum Fault {
+    enum Fault {
         TCP_IN,
         TCP_OUT,
         TCP_BOTH,
@@ -226,21 +224,6 @@ final class FirewallSimulationTest {
 
         assertThat(serves("n1")).isTrue();
         assertThat(lookUp("n1").mayBeIncomplete()).isTrue();
-    }
-
-    @Test
-    void ringsStillAgreeBesideAnEarlierRelease() {
-        cluster.newMethodFaults.put("n1", RegistryFault.unknownMethod("unknown method", new TException()));
-        cluster.startAll(3);
-
-        inject(Fault.TCP_IN, 2);
-        runWhileServing(INBOUND_BOUND, "n0", "n1");
-
-        assertThat(serves("n2")).isFalse();
-        assertThat(cluster.node("n0").cluster.view().reachable()).hasSize(3);
-        registerServices();
-        assertCompleteResults("n0", "n1");
-        healAndCheckAllNodes();
     }
 
     @Test

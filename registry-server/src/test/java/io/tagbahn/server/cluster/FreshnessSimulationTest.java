@@ -319,7 +319,10 @@ final class FreshnessSimulationTest {
 
         shop.cluster.run(Duration.ofSeconds(30));
         assertThat(isReady(shop, "n2")).isTrue();
-        for (ReadPath path : List.of(ReadPath.LOOKUP, ReadPath.CONSUL, ReadPath.EUREKA_APPLICATION)) {
+        assertThat(shop.await(shop.read("n2", ReadPath.LOOKUP, token, Optional.empty()))
+                        .incomplete())
+                .isTrue();
+        for (ReadPath path : List.of(ReadPath.CONSUL, ReadPath.EUREKA_APPLICATION)) {
             assertThat(shop.await(shop.read("n2", path, token, Optional.empty()))
                             .hosts())
                     .contains(Set.of("blue-0"));

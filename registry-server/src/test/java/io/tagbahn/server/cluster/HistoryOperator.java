@@ -99,9 +99,10 @@ final class HistoryOperator {
                 ByteBuffer.wrap(document),
                 "text/turtle",
                 Optional.empty(),
-                ChangeOptions.APPLY);
-        return services.ontologies().put(put, CONTEXT).thenAccept(receipt -> {
-            if (receipt.superseded()) {
+                ChangeOptions.APPLY,
+                true);
+        return services.ontologies().put(put, CONTEXT).thenAccept(result -> {
+            if (result.receipt().superseded()) {
                 throw new NotReady("the upload was superseded", Optional.empty());
             }
         });

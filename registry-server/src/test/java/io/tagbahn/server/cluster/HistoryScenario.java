@@ -72,7 +72,8 @@ final class HistoryScenario {
                         defaults.leaseMin(),
                         defaults.leaseMax(),
                         TOMBSTONE,
-                        defaults.operatorStatus()));
+                        defaults.operatorStatus(),
+                        SelfPreservationConfig.DEFAULT));
         this.history = new History(cluster::nowNanos);
         this.workload = new HistoryWorkload(cluster, history);
         this.random = cluster.random.split();

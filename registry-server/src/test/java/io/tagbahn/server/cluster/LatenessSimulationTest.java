@@ -3,7 +3,6 @@ package io.tagbahn.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.sim.Seeds;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -56,20 +55,6 @@ class LatenessSimulationTest {
         runLate(fleet, 4);
         assertThat(fleet.found()).isEqualTo(INSTANCES - 5);
         assertThat(fleet.markingNodes()).isZero();
-    }
-
-    @Test
-    void homesOfAnOlderReleaseKeepWhatALateHomeHolds() {
-        SimulatedFleet fleet = new SimulatedFleet(1, 3, INSTANCES);
-        RegistryFault unknown = new RegistryFault("unknown method");
-        fleet.cluster.newMethodFaults.put("n1", unknown);
-        fleet.cluster.newMethodFaults.put("n2", unknown);
-        fleet.silence(INSTANCES);
-        runLate(fleet, 28);
-        assertThat(fleet.cluster.running()).allMatch(node -> node.store.leaseCount() == INSTANCES);
-
-        runLate(fleet, 4);
-        assertThat(fleet.found()).isZero();
     }
 
     @Test

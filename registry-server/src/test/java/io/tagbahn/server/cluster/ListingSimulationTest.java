@@ -60,20 +60,17 @@ final class ListingSimulationTest {
     private final List<InstanceId> failing = new ArrayList<>();
     private final List<InstanceId> drainingOfFirstService = new ArrayList<>();
 
-    @ParameterizedTest(name = "seed {0}, {1} nodes, old: {2}, crashed: {3}, in {4} beside {5}")
+    @ParameterizedTest(name = "seed {0}, {1} nodes, crashed: {2}, in {3} beside {4}")
     @CsvSource({
-        "1, 1, '', '', default, staging",
-        "2, 5, '', '', staging, default staging-2",
-        "6, 4, '', n2, default, staging",
-        "5, 3, n1, n2, default, ''",
-        "3, 4, n1 n2, '', default, ''",
-        "4, 4, n1, n3, default, ''"
+        "1, 1, '', default, staging",
+        "2, 5, '', staging, default staging-2",
+        "6, 4, n2, default, staging",
+        "5, 3, n2, default, ''"
     })
     void everyInstanceIsCountedAndSelectedOnce(
-            long seed, int nodes, String old, String crashed, Namespace namespace, String others) {
+            long seed, int nodes, String crashed, Namespace namespace, String others) {
         SimulatedCluster cluster = new SimulatedCluster(seed, 2);
         cluster.frameBytesMax = 8 * 1024; // so that counts take several pages
-        cluster.withoutListings.addAll(List.of(old.split(" ")));
         cluster.startAll(nodes);
         SplittableRandom random = new SplittableRandom(seed);
         Stream.of(others.split(" "))
@@ -103,12 +100,11 @@ final class ListingSimulationTest {
     }
 
     @Tag("slow")
-    @ParameterizedTest(name = "{0} nodes, old: {1}, in {2}")
-    @CsvSource({"1, '', default", "5, '', staging", "4, n1, default", "5, n1 n2 n3 n4, staging"})
-    void filtersAndGroupsNeedNoUpgradeOfTheHomes(int nodes, String old, Namespace namespace) {
+    @ParameterizedTest(name = "{0} nodes, in {1}")
+    @CsvSource({"1, default", "5, staging"})
+    void homesApplyFiltersAndGroups(int nodes, Namespace namespace) {
         SimulatedCluster cluster = new SimulatedCluster(nodes, 2);
         cluster.frameBytesMax = 8 * 1024;
-        cluster.withoutFilters.addAll(List.of(old.split(" ")));
         cluster.startAll(nodes);
         fill(cluster, namespace, new SplittableRandom(nodes));
         Cluster coordinator = cluster.node("n0").cluster;
@@ -150,12 +146,31 @@ final class ListingSimulationTest {
                 .extracting(Change::id)
                 .doesNotHaveDuplicates()
                 .hasSize(wanted);
-        if (old.isEmpty()) {
-            assertThat(records).hasSize(wanted);
-            assertThat(byHost.counts()).hasSizeLessThan(counts.size() / 10);
-        }
+        assertThat(records).hasSize(wanted);
+        assertThat(byHost.counts()).hasSizeLessThan(counts.size() / 10);
         if (nodes == 1) {
             assertThat(coordinator.stats().recordsListed() - listedBefore).isEqualTo(wanted);
+        }
+    }
+
+    @Test
+    void keptCountsFollowTheHomesAsNodesFailAndJoin() {
+        SimulatedCluster cluster = new SimulatedCluster(7, 2);
+        cluster.startAll(5);
+        fill(cluster, Namespace.DEFAULT, new SplittableRandom(7));
+        Cluster coordinator = cluster.node("n0").cluster;
+
+        for (Runnable change : List.<Runnable>of(() -> {}, () -> cluster.kill("n2"), () -> cluster.start(5))) {
+            change.run();
+            for (int second = 0; second < 20; second++) {
+                ServiceCensus.Result census = await(
+                        cluster,
+                        coordinator.census(Namespace.DEFAULT, deadline(cluster)).countAll());
+                if (second == 19 || census.degradedReason() == DegradedReason.NONE) {
+                    assertThat(census.byService()).as("after %d s", second).isEqualTo(counts);
+                }
+                cluster.runUntil(() -> false, Duration.ofSeconds(1));
+            }
         }
     }
 
@@ -243,12 +258,11 @@ final class ListingSimulationTest {
     }
 
     @Tag("slow")
-    @ParameterizedTest(name = "seed {0}, {1} nodes, old: {2}")
-    @CsvSource({"1, 5, ''", "2, 4, n3"})
-    void everyNodeFindsTheSameLostInstances(long seed, int nodes, String old) {
+    @ParameterizedTest(name = "seed {0}, {1} nodes")
+    @CsvSource({"1, 5", "2, 4"})
+    void everyNodeFindsTheSameLostInstances(long seed, int nodes) {
         SimulatedCluster cluster = new SimulatedCluster(seed, 2);
         cluster.frameBytesMax = 8 * 1024; // so that the events take several pages
-        cluster.withoutListings.add(old);
         cluster.startAll(nodes);
         for (int i = 0; i < 40; i++) {
             store(cluster, "lost" + i, "a", 1_000 + 500 * i);
@@ -300,21 +314,25 @@ final class ListingSimulationTest {
             HealthVerdict verdict = HealthVerdict.NONE;
             InstanceCounts one = new InstanceCounts(1, 0, 0, 0);
             int kind = random.nextInt(6);
-            if (kind == 0) {
-                verdict = new HealthVerdict(true, "connection refused", 1);
-                one = new InstanceCounts(0, 1, 0, 0);
-                failing.add(id);
-            } else if (kind == 1) {
-                verdict = HealthVerdict.initial(true, 1);
-                one = new InstanceCounts(0, 0, 0, 1);
-            } else if (kind == 2) {
-                verdict = new HealthVerdict(false, "not confirmed yet", 1);
-            } else if (kind == 3) {
-                instance = instance.withStatus(InstanceStatus.DRAINING);
-                one = new InstanceCounts(0, 0, 1, 0);
-                if (service.equals("s0")) {
-                    drainingOfFirstService.add(id);
+            switch (kind) {
+                case 0 -> {
+                    verdict = new HealthVerdict(true, "connection refused", 1);
+                    one = new InstanceCounts(0, 1, 0, 0);
+                    failing.add(id);
                 }
+                case 1 -> {
+                    verdict = HealthVerdict.initial(true, 1);
+                    one = new InstanceCounts(0, 0, 0, 1);
+                }
+                case 2 -> verdict = new HealthVerdict(false, "not confirmed yet", 1);
+                case 3 -> {
+                    instance = instance.withStatus(InstanceStatus.DRAINING);
+                    one = new InstanceCounts(0, 0, 1, 0);
+                    if (service.equals("s0")) {
+                        drainingOfFirstService.add(id);
+                    }
+                }
+                default -> {}
             }
             counts.merge(service, one, InstanceCounts::plus);
             Change record = new Change.RecordCopy(

@@ -8,7 +8,6 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegisterRequest;
-import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.TokenLimits;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.thrift.TException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -156,17 +154,6 @@ final class MajoritySimulationTest {
 
         assertThat(cluster.running()).noneMatch(node -> node.cluster.ownership().isStale());
         assertThatThrownBy(() -> persist("n3")).hasMessageEndingWith("cluster.lost-nodes=n0,n1");
-    }
-
-    @Test
-    void aNodeOfAnEarlierReleaseLeavesWithoutResigning() {
-        cluster.newMethodFaults.put("n1", RegistryFault.unknownMethod("unknown method", new TException()));
-        start(2);
-
-        cluster.node("n1").process.leave();
-        cluster.run(Duration.ofSeconds(4));
-
-        assertThat(persist("n0").copiesWanted()).isEqualTo(1);
     }
 
     @Test

@@ -54,6 +54,7 @@ class MirrorRefreshSimulationTest {
 
     @Test
     void readWithoutARecentConfirmationSeesEveryAcknowledgedWrite() {
+        refresh(); // otherwise the mirror's own first catch-up could be a recent confirmation
         for (int i = 0; i < 10; i++) {
             cluster.run(ClusterConfig.STALE_READ_MAX.plusMillis(1));
             RegisterRequest request = new RegisterRequest(

@@ -22,6 +22,7 @@ import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.NamedCheck;
 import io.tagbahn.server.protocol.NamedChecks;
 import io.tagbahn.server.protocol.PersistentCopy;
+import io.tagbahn.server.protocol.ProbeOptions;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.sim.SwimCluster;
 import io.tagbahn.server.store.PersistentRegistrations;
@@ -93,7 +94,7 @@ final class NamedChecksSimulationTest {
         cluster.startAll(nodes);
         cluster.running().forEach(node -> mirrors.put(node.id, new Mirror(node)));
         NamedCheck check = new NamedCheck(
-                "ttl", "", "", new NamedCheck.Ttl(TTL), CheckStatus.PASSING, Optional.of(DEREGISTER_AFTER));
+                "ttl", "", "", new NamedCheck.Ttl(TTL), CheckStatus.PASSING, Optional.of(DEREGISTER_AFTER), "");
         for (int i = 0; i < INSTANCES; i++) {
             alive.add(register(cluster.running().get(i % nodes), 1 + i, check));
         }
@@ -202,7 +203,7 @@ final class NamedChecksSimulationTest {
     @Test
     void aCheckWhoseResultWasNotSavedIsCriticalButHasAWholeTtlToReport() {
         NamedCheck check = new NamedCheck(
-                "ttl", "", "", new NamedCheck.Ttl(TTL), CheckStatus.CRITICAL, Optional.of(DEREGISTER_AFTER));
+                "ttl", "", "", new NamedCheck.Ttl(TTL), CheckStatus.CRITICAL, Optional.of(DEREGISTER_AFTER), "");
         Instance instance = new NamedChecks(List.of(check))
                 .declaredBy(Instance.of(new ServiceName("s"), HostPort.parse("10.0.0.1:80")));
         Change.RecordCopy saved = PersistentRegistrations.record(instance, List.of("s"), 1)
@@ -222,11 +223,11 @@ final class NamedChecksSimulationTest {
     @Test
     void aProbeThatHasNeverRunDeregistersNothing() {
         start(7, 3);
-        NamedCheck.Kind probe = new NamedCheck.Probed(80, HealthCheck.of(new HealthProbe.Tcp()));
+        NamedCheck.Kind probe = new NamedCheck.Probed(80, HealthCheck.of(new HealthProbe.Tcp()), ProbeOptions.NONE);
         register(
                 cluster.running().get(0),
                 100,
-                new NamedCheck("tcp", "", "", probe, CheckStatus.CRITICAL, Optional.of(DEREGISTER_AFTER)));
+                new NamedCheck("tcp", "", "", probe, CheckStatus.CRITICAL, Optional.of(DEREGISTER_AFTER), ""));
         cluster.run(DEREGISTER_AFTER.multipliedBy(2));
         assertEveryMirrorHas(INSTANCES, 1);
     }

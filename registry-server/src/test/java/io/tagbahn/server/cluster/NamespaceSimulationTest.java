@@ -192,21 +192,12 @@ final class NamespaceSimulationTest {
     }
 
     @Test
-    void onlyTheFirstNamespaceNeedsEveryMember() {
+    void firstNamespaceIsCreatedWhileAMemberIsDown() {
         start(3);
         cluster.kill("n2");
         cluster.run(Duration.ofSeconds(20));
-        assertThatThrownBy(() -> createShared("n0")).hasMessageContaining("n2 did not respond");
 
-        cluster.withServices = false;
-        restart(2);
-        assertThatThrownBy(() -> createShared("n0")).hasMessageContaining("an earlier release runs on n2");
-
-        cluster.kill("n2");
-        cluster.withServices = true;
-        restart(2);
         createShared("n0");
-        cluster.kill("n2");
         put("n1", NamespaceWorkload.PREVIEW_DEFINITION);
         restart(2);
         assertThat(result(at("n2").namespaces().list(false, OPERATOR))).hasSize(3);

@@ -26,6 +26,7 @@ import io.tagbahn.server.sim.Seeds;
 import io.tagbahn.server.sim.SwimCluster;
 import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.store.OperatorStatus;
+import io.tagbahn.server.store.SelfPreservationConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -93,7 +94,7 @@ class OverrideSimulationTest {
                 if (error == null) {
                     allowed.put(id, EnumSet.of(status));
                 } else if (!(error.getCause() instanceof NotFound)) {
-                    allowed.computeIfAbsent(id, unused -> EnumSet.of(UP)).add(status);
+                    allowed.computeIfAbsent(id, _ -> EnumSet.of(UP)).add(status);
                 }
             }
         }
@@ -151,13 +152,13 @@ class OverrideSimulationTest {
     }
 
     @Test
-    void onlyNodesThatLackTheMethodAreLeftOutOfTheMajority() {
+    void nodesThatFailStillCountTowardsTheMajority() {
         startDrained(3, Duration.ofDays(7));
-        List.of("n1", "n2").forEach(node -> cluster.newMethodFaults.put(node, new RegistryFault("internal error")));
+        List.of("n1", "n2").forEach(node -> cluster.faults.put(node, new RegistryFault("internal error")));
         assertThat(finished(at("n0").setStatus(ID, UP, "", cluster.deadline()))).isCompletedExceptionally();
         assertThat(statusOn(cluster.node("n0"), ID)).isEqualTo(DRAINING);
 
-        cluster.newMethodFaults.replaceAll((node, fault) -> RegistryFault.unknownMethod("unknown method", fault));
+        cluster.faults.clear();
         finished(at("n0").setStatus(ID, UP, "", cluster.deadline())).join();
         assertThat(statusOn(cluster.node("n1"), ID)).isEqualTo(UP);
     }
@@ -331,17 +332,6 @@ class OverrideSimulationTest {
         assertThat(returnedWeights()).containsOnly(Instance.WEIGHT_DEFAULT);
     }
 
-    @Test
-    void weightIsRefusedWhileAMemberRunsAnEarlierRelease() {
-        start(1, 3, Duration.ofDays(7));
-        finished(register(any(), ID, HOUR, OptionalLong.empty())).join();
-        cluster.newMethodFaults.put("n2", RegistryFault.unknownMethod("unknown method", new RegistryFault("")));
-
-        assertThatThrownBy(finished(setWeight("n0", OptionalInt.of(5)))::join)
-                .hasMessageContaining("an earlier release runs on n2");
-        assertThat(returnedWeights()).containsOnly(Instance.WEIGHT_DEFAULT);
-    }
-
     private CompletionStage<Void> setWeight(String node, OptionalInt weight) {
         return at(node).setWeight(new WeightChange(ID, weight, "", ""), cluster.deadline());
     }
@@ -358,7 +348,10 @@ class OverrideSimulationTest {
 
     private void start(long seed, int nodes, Duration retention) {
         Map<String, Duration> skews = cluster.clockSkews;
-        cluster = new SimulatedCluster(seed, 2, new LeaseTerms(HOUR, SECOND, HOUR, Duration.ofSeconds(5), retention));
+        cluster = new SimulatedCluster(
+                seed,
+                2,
+                new LeaseTerms(HOUR, SECOND, HOUR, Duration.ofSeconds(5), retention, SelfPreservationConfig.DEFAULT));
         cluster.clockSkews.putAll(skews);
         cluster.repairInterval = HOUR; // overrides must not depend on the anti-entropy of registrations
         cluster.startAll(nodes);

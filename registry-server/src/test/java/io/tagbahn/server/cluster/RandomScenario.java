@@ -477,7 +477,7 @@ final class RandomScenario {
                         homes.merge(id, 1, Integer::sum);
                     }
                     for (String entry : held.posted()) {
-                        posted.computeIfAbsent(entry + " " + id, unused -> new TreeSet<>())
+                        posted.computeIfAbsent(entry + " " + id, _ -> new TreeSet<>())
                                 .add(node.id);
                     }
                 }

@@ -11,7 +11,6 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
-import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
@@ -395,17 +394,6 @@ class ReadCacheSimulationTest {
 
         assertThat(cluster.changeLogReads).isEqualTo(messages);
         assertThat(stats().bytes()).isZero();
-    }
-
-    @Test
-    void resultsOfEarlierReleasesAreNotCached() {
-        cluster.newMethodFaults.put("n1", new RegistryFault("unknown method"));
-        for (int i = 0; i < 20; i++) {
-            assertThat(byName(ReadMode.STALE)).containsExactly("a");
-        }
-
-        assertThat(stats().hits()).isZero();
-        assertThat(stats().confirmations()).isEqualTo(1);
     }
 
     @org.junit.jupiter.api.Tag("slow")

@@ -108,7 +108,7 @@ final class RestartScenario {
         List<Integer> left = new ArrayList<>(nodes);
         List<Integer> chosen = new ArrayList<>();
         while (chosen.size() < count && !left.isEmpty()) {
-            chosen.add(left.remove(random.nextInt(left.size())));
+            chosen.add(left.remove(/* index */ random.nextInt(left.size())));
         }
         return chosen;
     }

@@ -9,7 +9,6 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
-import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.view.ClusterView;
@@ -37,7 +36,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A change of the ring moves each copy once, and loses nothing. {@code -Dring.instances=N} counts the copies of more instances. */
 @Tag("extended")
@@ -267,13 +265,9 @@ class RingChangeTest {
         assertAllHaveTheirShares();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void writeThatOnlyAFormerHomeHasReachesTheHomes(boolean isEarlierRelease) {
+    @Test
+    void writeThatOnlyAFormerHomeHasReachesTheHomes() {
         start(4);
-        if (isEarlierRelease) {
-            cluster.running().forEach(node -> actAsEarlierRelease(node.id));
-        }
         for (int i = 0; i < INSTANCES; i++) {
             records.set(
                     i,
@@ -406,22 +400,6 @@ class RingChangeTest {
                     .as("expired instances on %s", node.id)
                     .isEmpty();
         }
-    }
-
-    private void actAsEarlierRelease(String node) {
-        cluster.newMethodFaults.put(node, RegistryFault.unknownMethod("unknown method", new IllegalStateException()));
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"JOIN", "LEAVE"})
-    void sourceOfAnEarlierReleaseLosesNothing(Event event) {
-        cluster.repairInterval = Duration.ofDays(1);
-        start(5);
-        actAsEarlierRelease("n2");
-
-        awaitReady(begin(event));
-
-        assertAllHaveTheirShares();
     }
 
     @ParameterizedTest

@@ -143,12 +143,6 @@ public final class SimulatedCluster {
     /** The nodes whose port refuses connections, because they were killed or have left. */
     final Set<String> refused = new HashSet<>();
 
-    /** The nodes that, like those of earlier releases, cannot count or select records. */
-    final Set<String> withoutListings = new HashSet<>();
-
-    /** The nodes that, like those of release 0.2.0, ignore filters and count only by service. */
-    final Set<String> withoutFilters = new HashSet<>();
-
     /** How far each node's wall clock is ahead. */
     final Map<String, Duration> clockSkews = new HashMap<>();
 
@@ -167,8 +161,6 @@ public final class SimulatedCluster {
     /** The tables on disk, by node id, a slash and the table's name. */
     final Map<String, SimulatedTableStore> tableStores = new HashMap<>();
 
-    /** The nodes that start without the {@link NoteTable}, like those of a release that has only other tables. */
-    final Set<String> withoutNotes = new HashSet<>();
     /** Whether nodes started later have the table of namespaces and the services that use it. */
     boolean withServices;
 
@@ -181,8 +173,8 @@ public final class SimulatedCluster {
 
     /** What callers without a token may do. */
     Optional<TokenRule> anonymous = Optional.empty();
-    /** The error with which a node answers the methods that the last release lacks. */
-    final Map<String, RegistryFault> newMethodFaults = new HashMap<>();
+    /** The error with which a node answers the calls about overrides and persistent registrations. */
+    final Map<String, RegistryFault> faults = new HashMap<>();
 
     final Set<String> fullDisks = new HashSet<>();
 
@@ -224,7 +216,7 @@ public final class SimulatedCluster {
         final ReadCache cache;
         final TokenReplicator tokens;
         final Tables tables;
-        final Optional<ReplicatedTable<String>> notes;
+        final ReplicatedTable<String> notes;
         final Optional<SimulatedServices> services;
         final Access access;
         private final SimulatedMembership membership;
@@ -236,11 +228,8 @@ public final class SimulatedCluster {
             this.number = number;
             this.process = process;
             this.store = new RegistrationStore(limits, leases, selfPreservation);
-            this.membership = new SimulatedMembership(
-                    process,
-                    roster(number, replicas),
-                    roster -> metadata(id, roster),
-                    task -> later(Duration.ZERO, task));
+            this.membership =
+                    new SimulatedMembership(process, roster(number, replicas), task -> later(Duration.ZERO, task));
             LocalStore replica = new LocalStore(
                     store,
                     tick -> {
@@ -319,7 +308,7 @@ public final class SimulatedCluster {
                     name -> tableStores.computeIfAbsent(
                             id + "/" + name, file -> new SimulatedTableStore(() -> fullDisks.contains(id))),
                     cluster.hybridClock());
-            this.notes = withoutNotes.contains(id) ? Optional.empty() : Optional.of(tables.open(new NoteTable()));
+            this.notes = tables.open(new NoteTable());
 
             this.access = new Access(AccessMode.TOKENS, anonymous, table::current, () -> tokens, clock);
             this.health = Optional.ofNullable(prober)
@@ -452,12 +441,6 @@ public final class SimulatedCluster {
                 .withSettings(MemberSettings.starting(replicas, "")));
     }
 
-    private Map<String, String> metadata(String id, Roster roster) {
-        Map<String, String> metadata = new HashMap<>(roster.ownMetadata());
-        metadata.keySet().removeIf(key -> key.equals("links") && newMethodFaults.containsKey(id));
-        return metadata;
-    }
-
     public SimulatedNode node(String id) {
         return Objects.requireNonNull(nodes.get(id), id);
     }
@@ -514,7 +497,7 @@ public final class SimulatedCluster {
 
     void start(int number, int[] seeds) {
         int setting = replicas;
-        members.metadata(metadata(SwimCluster.id(number), roster(number, setting)));
+        members.metadata(roster(number, setting).ownMetadata());
         SimProcess process = members.start(number, seeds);
         process.watch(effect -> {
             if (effect instanceof Effect.Joined) {

@@ -14,28 +14,23 @@ import io.tagbahn.server.swim.MemberView;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 
 /** Connects a node's cluster to its simulated gossip process, as the gossip driver does in a real node. */
 final class SimulatedMembership implements Membership {
 
     private final SimProcess process;
     private final Roster roster;
-    private final Function<Roster, Map<String, String>> metadata;
     private final Executor notifications;
     private final List<Runnable> listeners = new ArrayList<>();
     private final List<Runnable> doubters = new ArrayList<>();
     private final Set<String> unseen = new HashSet<>();
     private boolean told;
 
-    SimulatedMembership(
-            SimProcess process, Roster roster, Function<Roster, Map<String, String>> metadata, Executor notifications) {
+    SimulatedMembership(SimProcess process, Roster roster, Executor notifications) {
         this.process = process;
         this.roster = roster;
-        this.metadata = metadata;
         this.notifications = notifications;
         roster.update(process.machine().members());
     }
@@ -106,7 +101,7 @@ final class SimulatedMembership implements Membership {
     }
 
     private void spreadOwnMetadata() {
-        process.announce(metadata.apply(roster));
+        process.announce(roster.ownMetadata());
         notifications.execute(this::tell);
     }
 

@@ -25,6 +25,7 @@ import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.service.Services;
+import io.tagbahn.server.service.ontology.ChangeResult;
 import io.tagbahn.server.service.ontology.OntologyPut;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -165,8 +166,9 @@ final class SimulatedShop {
                 StandardCharsets.UTF_8.encode(turtle),
                 "text/turtle",
                 Optional.empty(),
-                ChangeOptions.APPLY);
-        return call(node, services -> services.ontologies().put(put, operator));
+                ChangeOptions.APPLY,
+                true);
+        return call(node, services -> services.ontologies().put(put, operator).thenApply(ChangeResult::receipt));
     }
 
     CompletionStage<Void> deregister(String node, Namespace namespace, LeaseRef lease) {

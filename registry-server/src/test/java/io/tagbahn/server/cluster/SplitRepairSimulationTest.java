@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -88,7 +89,7 @@ final class SplitRepairSimulationTest {
                 splits.add(sides);
             }
         }
-        return splits;
+        return Collections.unmodifiableList(splits);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -176,7 +177,6 @@ final class SplitRepairSimulationTest {
     /** The limits are what release 0.5.0 causes. A transfer counts once for each of its sources. */
     @ParameterizedTest(name = "{0} among {1} nodes")
     @CsvSource({
-        "CRASH, 2, 0, 9",
         "CRASH, 3, 2, 1",
         "CRASH, 5, 12, 1",
         "RESTART, 2, 1, 2",
@@ -206,6 +206,23 @@ final class SplitRepairSimulationTest {
         assertThat(observed.answers).filteredOn(ObservedCluster.Answer::marked).hasSizeLessThanOrEqualTo(marksMax);
         assertThat(observed.answers)
                 .allMatch(answer -> answer.marked() || answer.missing().isEmpty());
+    }
+
+    @Test
+    void survivorOfTwoTransfersNothingAndMarksItsAnswers() {
+        ObservedCluster observed = new ObservedCluster(1, 2, 2, (node, provider) -> provider == 0);
+        observed.observe(0);
+        observed.cluster.run(WARM_UP);
+        observed.cluster.traffic.firstPages = 0;
+
+        observed.cluster.kill("n1");
+        observed.cluster.run(Duration.ofSeconds(15));
+
+        assertThat(observed.cluster.traffic.firstPages).isZero();
+        assertThat(observed.answers)
+                .allMatch(answer -> answer.marked() || answer.missing().isEmpty());
+        assertThat(observed.latestAnswers())
+                .anyMatch(answer -> answer.marked() && answer.missing().isEmpty());
     }
 
     private static List<Link> linksBetweenSides(Scenario scenario) {

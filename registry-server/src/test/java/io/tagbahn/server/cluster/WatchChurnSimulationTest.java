@@ -60,7 +60,7 @@ class WatchChurnSimulationTest {
     }
 
     private void follow(Optional<String> token) {
-        var unused = hub.watch(CARDS, Watcher.UNKNOWN, token, Optional.empty(), LONG, LONG)
+        var _ = hub.watch(CARDS, Watcher.UNKNOWN, token, Optional.empty(), LONG, LONG)
                 .thenAccept(update -> {
                     update.answer()
                             .ifPresent(answer -> results.add(answer.instances().count()));

@@ -53,7 +53,7 @@ class WatchPacingSimulationTest {
         WatchTarget quiet = new WatchTarget.Entries(List.of("quiet"));
         Optional<String> quietToken = Optional.of(first(quiet).token());
         for (int i = 0; i < 5_000; i++) {
-            var unused = poll(quiet, quietToken, LONG);
+            var _ = poll(quiet, quietToken, LONG);
         }
         register(1);
         cluster.run(Duration.ofSeconds(3));

@@ -15,7 +15,6 @@ import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
-import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
@@ -161,7 +160,7 @@ class WatchSimulationTest {
 
     /** Starts a catalog poll, once the feed has reported that it began. */
     private static CompletableFuture<Boolean> awaitEntries(SimulatedCluster cluster, WatchHub hub) {
-        var unused = hub.awaitEntries(Log.ENTRIES, Namespace.DEFAULT, Set.of(), hub.entriesVersion(Log.ENTRIES), LONG);
+        var _ = hub.awaitEntries(Log.ENTRIES, Namespace.DEFAULT, Set.of(), hub.entriesVersion(Log.ENTRIES), LONG);
         cluster.run(Duration.ofSeconds(1));
         CompletableFuture<Boolean> woken = hub.awaitEntries(
                         Log.ENTRIES, Namespace.DEFAULT, Set.of(), hub.entriesVersion(Log.ENTRIES), LONG)
@@ -195,15 +194,10 @@ class WatchSimulationTest {
         assertThat(woken).isNotDone();
     }
 
-    @ParameterizedTest(name = "the other nodes run the last release: {0}")
-    @ValueSource(booleans = {false, true})
-    void catalogPollEndsWhenAnotherNodeGetsAnEntry(boolean lastRelease) {
+    @Test
+    void catalogPollEndsWhenAnotherNodeGetsAnEntry() {
         SimulatedCluster cluster = started(1, 3);
         register(cluster, 1, tagOwned(cluster, "n0", true));
-        if (lastRelease) {
-            RegistryFault unknown = RegistryFault.unknownMethod("unknown method", new IllegalStateException());
-            List.of("n1", "n2").forEach(node -> cluster.newMethodFaults.put(node, unknown));
-        }
         CompletableFuture<Boolean> woken = awaitEntries(cluster, hub(cluster, cluster.node("n0")));
 
         RegisterRequest first = request(1, tagOwned(cluster, "n0", false), Map.of());
@@ -225,13 +219,15 @@ class WatchSimulationTest {
         WatchTarget target = new WatchTarget.Entries(List.of(mine, theirs));
         String token = first(cluster, hub(cluster, cluster.node("n1")), target);
         WatchHub next = hub(cluster, cluster.node("n0"));
-        cluster.loss = 1;
+        var owner =
+                cluster.node(cluster.node("n0").cluster.view().owners(theirs).get(0)).cluster;
+        owner.ownership().stalled("registry-writer");
         CompletableFuture<WatchHub.Update> told = watch(next, target, Optional.of(token), LONG);
         CompletableFuture<WatchHub.Update> newcomer = watch(next, target, Optional.empty(), LONG);
-        cluster.run(Duration.ofMillis(5_100)); // one query has failed and the next has not started
+        cluster.run(Duration.ofSeconds(4));
         assertThat(told).isNotDone();
         assertThat(done(newcomer).answer().orElseThrow().degraded()).isTrue();
-        cluster.loss = 0;
+        owner.ownership().recovered("registry-writer");
         cluster.run(LONG);
         assertThat(done(told)).isEqualTo(new WatchHub.Update(token, Optional.empty()));
     }
@@ -248,10 +244,10 @@ class WatchSimulationTest {
         CompletableFuture<WatchHub.Update> told = watch(hub, target, Optional.of(token), LONG);
         CompletableFuture<WatchHub.Update> newcomer =
                 watch(hub(cluster, cluster.node("n0")), target, Optional.empty(), LONG);
-        cluster.run(Duration.ofSeconds(12));
+        cluster.run(Duration.ofSeconds(6));
         assertThat(failure(newcomer)).isInstanceOf(NotReady.class);
         assertThat(told).as("perhaps it can be had in the time that is left").isNotDone();
-        cluster.run(Duration.ofSeconds(4));
+        cluster.run(Duration.ofSeconds(6));
         assertThat(failure(told)).as("whether it is unchanged is not known").isInstanceOf(NotReady.class);
     }
 
@@ -490,6 +486,7 @@ class WatchSimulationTest {
 
         for (boolean isCutOff : List.of(true, false)) {
             cluster.loss = isCutOff ? 1 : 0;
+            cluster.run(Duration.ofSeconds(isCutOff ? 0 : 6)); // the mark outlasts the cut
             var poll = hub.watch(target, Watcher.UNKNOWN, Optional.of(update.token()), delta, wait, wait);
             while (!poll.isDone()) {
                 cluster.run(Duration.ofSeconds(1));

@@ -18,7 +18,7 @@ final class CheckTimersTest {
     private static final long SECOND = 1_000_000_000L;
     private static final Duration TTL = Duration.ofSeconds(2);
     private static final NamedCheck CHECK =
-            new NamedCheck("c", "", "", new NamedCheck.Ttl(TTL), CheckStatus.PASSING, Optional.of(TTL));
+            new NamedCheck("c", "", "", new NamedCheck.Ttl(TTL), CheckStatus.PASSING, Optional.of(TTL), "");
 
     private final CheckTimers timers = new CheckTimers(0);
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ final class LiveIndexRacesTest {
 
     private final Queue<Runnable> duringUpdate = new ArrayDeque<>();
     private final List<Runnable> background = new ArrayList<>();
-    private final LiveIndex index = new LiveIndex(Closure.empty(), Runnable::run, background::add, entry -> {
+    private final LiveIndex index = new LiveIndex(TermClosure.empty(), Runnable::run, background::add, entry -> {
         if (!duringUpdate.isEmpty()) {
             duringUpdate.remove().run();
         }
@@ -38,7 +38,7 @@ final class LiveIndexRacesTest {
         index.added(List.of(CARD));
         duringUpdate.add(() -> index.added(List.of(WALLET)));
 
-        index.compile(Closure.empty());
+        index.compile(TermClosure.empty());
 
         assertThat(index.current(DEFAULT).holds(WALLET)).isTrue();
     }

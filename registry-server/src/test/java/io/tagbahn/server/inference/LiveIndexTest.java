@@ -12,10 +12,10 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.RdfFormat;
+import io.tagbahn.semantics.internal.OntologyParser;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ class LiveIndexTest {
 
     private boolean failing;
     private final List<String> read = new ArrayList<>();
-    private final LiveIndex index = new LiveIndex(Closure.empty(), Runnable::run, task -> {}, entry -> {
+    private final LiveIndex index = new LiveIndex(TermClosure.empty(), Runnable::run, task -> {}, entry -> {
         if (failing) {
             throw new OutOfMemoryError("told by a test");
         }
@@ -39,8 +39,8 @@ class LiveIndexTest {
         return Tag.parse(entry);
     });
 
-    private static Closure closure() {
-        return Closure.of(List.of(new OntologyParser()
+    private static TermClosure closure() {
+        return TermClosure.of(List.of(new OntologyParser()
                 .parse(
                         new Iri("http://example.org/works"),
                         RdfFormat.TURTLE,
@@ -51,7 +51,7 @@ class LiveIndexTest {
     @Test
     void backlogIsIndexedWhenWritesPauseOrABatchIsFull() {
         Queue<Runnable> delayed = new ArrayDeque<>();
-        LiveIndex busy = new LiveIndex(Closure.empty(), delayed::add, Runnable::run);
+        LiveIndex busy = new LiveIndex(TermClosure.empty(), delayed::add, Runnable::run);
         busy.added(tags("a", 1_000));
         busy.added(tags("b", 1));
         delayed.remove().run();
@@ -99,7 +99,7 @@ class LiveIndexTest {
         failing = true;
         assertThatThrownBy(() -> index.compile(closure())).isInstanceOf(OutOfMemoryError.class);
         failing = false;
-        assertThat(index.closure().version()).isEqualTo(Closure.empty().version());
+        assertThat(index.closure().version()).isEqualTo(TermClosure.empty().version());
         index.compile(closure());
         index.added(List.of(NS + "b"));
         assertThat(index.closure().version()).isEqualTo(closure().version());

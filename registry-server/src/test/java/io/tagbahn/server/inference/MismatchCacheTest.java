@@ -4,12 +4,12 @@ package io.tagbahn.server.inference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.InstanceQuery;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import org.junit.jupiter.api.Test;
 
 final class MismatchCacheTest {
 
-    private final Closure closure = Closure.empty();
+    private final TermClosure closure = TermClosure.empty();
     private final MismatchCache cache = new MismatchCache();
 
     private MismatchCache.Mismatches excluding(String term) {

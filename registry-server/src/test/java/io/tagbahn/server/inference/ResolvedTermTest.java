@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.tagbahn.model.MatchMode;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.OntologyReader;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -24,7 +24,8 @@ final class ResolvedTermTest {
             yaml.append("  c" + i + ": {is-a: c" + (i + 1) + "}\n");
         }
         byte[] document = yaml.toString().getBytes(StandardCharsets.UTF_8);
-        Closure closure = Closure.of(List.of(new OntologyReader().read(document).ontology()));
+        TermClosure closure =
+                TermClosure.of(List.of(new OntologyReader().read(document).ontology()));
         ResolvedTerm term = ResolvedTerm.of("all", List.of("c0"), MatchMode.SPECIALISE, closure, MeaningSince.NOW)
                 .get(0);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

@@ -427,9 +427,13 @@ final class AccessCaller implements AutoCloseable {
     }
 
     List<String> findWithdrawn(String... ids) {
+        return findWithdrawn(new WithdrawnQuery(List.of(ids)));
+    }
+
+    List<String> findWithdrawn(WithdrawnQuery query) {
         return calls.call(
                 "findWithdrawn",
-                new Discovery.findWithdrawn_args(new WithdrawnQuery(List.of(ids)).setContext(context())),
+                new Discovery.findWithdrawn_args(query.setContext(context())),
                 Discovery.findWithdrawn_result::new,
                 Discovery.findWithdrawn_result::getSuccess);
     }

@@ -224,8 +224,11 @@ final class AccessShop implements AutoCloseable {
         }
 
         Reply register(String id, String service, int port, String tags) {
-            String body = "{'service':'%s','host':'127.0.0.1','port':%d,'tags':[%s]}";
-            return http("PUT", "instances/" + id, body.formatted(service, port, tags));
+
+            return http(
+                    "PUT",
+                    "instances/" + id,
+                    "{'service':'%s','host':'127.0.0.1','port':%d,'tags':[%s]}".formatted(service, port, tags));
         }
 
         Reply consul(String method, String path, String body) {

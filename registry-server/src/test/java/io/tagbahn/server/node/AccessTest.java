@@ -37,7 +37,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Token authorization on the Thrift port. */
-@Tag("new-jdk")
 @Tag("extended")
 class AccessTest extends AccessFixture {
 

@@ -18,10 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Holds the bytes that a node allocates for its most frequent requests. Each limit is about 1.4 times the cost on Java 17, which
+ * Holds the bytes that a node allocates for its most frequent requests. Each limit is about 1.4 times the measured cost, which
  * leaves room for other JDKs. Raise one only for a cost that you have decided to accept.
  */
-@Tag("new-jdk")
 @Tag("extended")
 class AllocationTest {
 
@@ -85,7 +84,7 @@ class AllocationTest {
         request.run();
         long[] ids = Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> !earlier.contains(thread) && !thread.getName().contains("testing-caller"))
-                .mapToLong(Thread::getId)
+                .mapToLong(Thread::threadId)
                 .toArray();
         long[] costs = new long[REQUESTS];
         long before = allocated(ids);

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
 /** The threads that this package's Javadoc forbids to block do not, while a cluster forms, serves and shrinks. */
-@Tag("new-jdk")
 @Tag("extended")
 final class BlockingCallsTest {
 

@@ -82,6 +82,6 @@ final class CallersRestartTest extends CallerListingFixture {
 
         nodes.leave("a");
         Files.delete(file);
-        assertThat(incomplete(start("a"), "")).contains("ran an earlier release");
+        assertThat(incomplete(start("a"), "")).contains("because it has lost its record");
     }
 }

@@ -370,7 +370,7 @@ final class CallersTest extends CallerListingFixture {
         ok(ask(web, "legacy", "health/service/PAYMENT"));
         ok(ask(web, "refunds", "services/cards/instances"));
 
-        ok(web.send(web.request("/v1/ontologies/" + TestingWeb.encoded("https://shop.example/ns"))
+        ok(web.send(web.request("/v1/ontologies/" + TestingWeb.encoded("https://shop.example/ns") + "?force")
                 .header("content-type", "application/yaml")
                 .PUT(TestingWeb.body(TAXONOMY.replace("payment", "billing")))));
 
@@ -417,7 +417,7 @@ final class CallersTest extends CallerListingFixture {
                     .response()
                     .body();
             assertThat(impact).containsPattern("The watch [^\"]* of the caller watching loses");
-            ok(web.send(web.request("/v1/ontologies/" + TestingWeb.encoded("https://shop.example/ns"))
+            ok(web.send(web.request("/v1/ontologies/" + TestingWeb.encoded("https://shop.example/ns") + "?force")
                     .header("content-type", "application/yaml")
                     .PUT(TestingWeb.body(TAXONOMY.replace("payment", "billing")))));
 
@@ -434,8 +434,11 @@ final class CallersTest extends CallerListingFixture {
                 InetAddress.getLoopbackAddress(),
                 nodes.node("a").httpAddress().orElseThrow().getPort());
         socket.setSoTimeout(60_000);
-        String request = "GET /v1/%s HTTP/1.1\r\nhost: localhost\r\naccept: %s\r\ntagbahn-caller: %s\r\n\r\n";
-        socket.getOutputStream().write(request.formatted(path, accept, caller).getBytes(StandardCharsets.UTF_8));
+
+        socket.getOutputStream()
+                .write("GET /v1/%s HTTP/1.1\r\nhost: localhost\r\naccept: %s\r\ntagbahn-caller: %s\r\n\r\n"
+                        .formatted(path, accept, caller)
+                        .getBytes(StandardCharsets.UTF_8));
         return socket;
     }
 

@@ -94,7 +94,7 @@ class ClusterHealthCheckTest {
                     .map(peer -> peer.getInstance().getId())
                     .collect(Collectors.toCollection(TreeSet::new));
         } catch (io.tagbahn.model.NoPeersAvailable e) {
-            return Set.of();
+            return new TreeSet<>();
         }
     }
 

@@ -117,7 +117,7 @@ final class ConceptNamesTest {
     }
 
     private static void remove(String iri) {
-        send("DELETE", "/v1/ontologies/" + TestingWeb.encoded(iri), "", operator);
+        send("DELETE", "/v1/ontologies/" + TestingWeb.encoded(iri) + "?force", "", operator);
     }
 
     private static Set<String> ids(Answer answer) {
@@ -243,7 +243,7 @@ final class ConceptNamesTest {
                     .hasSize(2);
             assertThat(dns.udp("refund.concept.tagbahn.", Type.A).code()).isEqualTo(Rcode.NOERROR);
 
-            put("urn:bank", "prefix: bank\nconcepts: {refund: }", "");
+            put("urn:bank", "prefix: bank\nconcepts: {refund: }", "&force");
             assertThat(dns.udp("refund.concept.tagbahn.", Type.A).code()).isEqualTo(Rcode.NXDOMAIN);
             Answer ambiguous = get("/v1/matches?concept=refund");
             assertThat(ambiguous.status()).isEqualTo(400);
@@ -264,7 +264,7 @@ final class ConceptNamesTest {
         last = nextMail(last);
         assertThat(ids(last)).containsExactly("smtp");
 
-        put("urn:mail", "ontology: urn:moved\nconcepts: {mail: {services: push}}", "");
+        put("urn:mail", "ontology: urn:moved\nconcepts: {mail: {services: push}}", "&force");
         last = nextMail(last);
         assertThat(ids(last)).containsExactly("push");
 

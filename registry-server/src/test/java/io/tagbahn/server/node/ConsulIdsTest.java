@@ -8,14 +8,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.TestingWeb.Answer;
 import io.tagbahn.server.node.disk.TokenInbox;
+import io.tagbahn.server.sim.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -121,6 +124,44 @@ final class ConsulIdsTest {
 
         blog.put("agent/check/deregister/beat", "");
         assertThat(admin.json("agent/checks").at("/beat/ServiceName").asText()).isEqualTo("orders");
+    }
+
+    /** An empty {@code tag} selects everything, but makes the registry look at each instance. */
+    @Seeds(count = 2)
+    void nodesAndChecksInAStateEqualThoseAmongAllInstances(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        List<String> states = List.of("passing", "warning", "critical");
+        List<TestingConsul> callers = List.of(admin, blog, orders);
+        for (int step = 0; step < 40; step++) {
+            String service = random.nextBoolean() ? "blog" : "orders";
+            TestingConsul writer = random.nextBoolean() ? admin : service.equals("blog") ? blog : orders;
+            List<String> ids = instanceIds();
+            if (ids.size() > 3 && random.nextInt(3) == 0) {
+                own(admin, "DELETE", "/v1/instances/" + TestingWeb.encoded(ids.get(random.nextInt(ids.size()))), "");
+            } else {
+                String id = service + "-" + random.nextInt(3);
+                writer.put("catalog/register", """
+                        {'Node':'node-%d','Address':'10.0.0.%d','Service':{'ID':'%s','Service':'%s','Port':80},
+                         'Check':{'CheckID':'beat-%s','Name':'beat','ServiceID':'%s','Status':'%s'}}
+                        """.formatted(
+                        random.nextInt(3), 1 + random.nextInt(2), id, service, id, id, states.get(random.nextInt(3))));
+            }
+
+            TestingConsul reader = callers.get(step % callers.size());
+            String where = "seed " + seed + ", step " + step;
+            assertThat(reader.json("catalog/nodes?consistent"))
+                    .as(where)
+                    .isEqualTo(reader.json("catalog/nodes?consistent&tag="));
+            List<JsonNode> checks = new ArrayList<>();
+            reader.json("health/state/any?consistent&tag=").forEach(checks::add);
+            for (String state : states) {
+                assertThat(reader.json("health/state/" + state + "?consistent"))
+                        .as(where)
+                        .containsExactlyElementsOf(checks.stream()
+                                .filter(check -> check.path("Status").asText().equals(state))
+                                .toList());
+            }
+        }
     }
 
     @ParameterizedTest

@@ -41,7 +41,6 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /** Queries a node's DNS port over real sockets, with an independent DNS library. */
-@Tag("new-jdk")
 class DnsTest {
 
     private static final String OBRA = "http://example.org/obras#Obra";

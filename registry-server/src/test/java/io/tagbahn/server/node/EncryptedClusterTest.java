@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with cluster keys, over loopback sockets. */
-@Tag("new-jdk")
 @Tag("extended")
 final class EncryptedClusterTest {
 

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The HTTP API of a real node. */
-@Tag("new-jdk")
 final class HttpApiTest extends HttpApiFixture {
 
     @Test
@@ -259,7 +258,8 @@ final class HttpApiTest extends HttpApiFixture {
         assertThat(web.send(web.request(path).header("if-none-match", document.header("etag")))
                         .status())
                 .isEqualTo(304);
-        assertThat(web.delete(path).status()).isEqualTo(204);
+        assertThat(web.delete(path).problem()).isEqualTo("unsafe-change");
+        assertThat(web.delete(path + "?force").status()).isEqualTo(204);
         assertThat(web.delete(path).problem()).isEqualTo("not-found");
         assertThat(web.send(web.request(path)
                                 .header("content-type", "text/turtle")

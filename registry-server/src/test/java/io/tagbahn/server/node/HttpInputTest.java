@@ -55,8 +55,6 @@ final class HttpInputTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "'host':'0.0.0.0'|host|callers cannot connect",
-                "'host':'::'|host|callers cannot connect",
                 "'host':'h','leaseMillis':30|lease|requested 30 ms",
                 "'host':'h','leaseMillis':9000000000000|lease|longest",
                 "'host':'h','tags':['schema:Book schema:genre schema:Horror']|schema:Book schema:genre schema:Horror|plain name",

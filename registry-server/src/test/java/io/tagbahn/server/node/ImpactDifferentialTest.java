@@ -150,7 +150,7 @@ final class ImpactDifferentialTest {
     private void upload(String yaml) {
         until(
                 first,
-                put("", yaml),
+                put("?force", yaml),
                 receipt -> !receipt.get("warnings").toString().contains("in effect"));
     }
 
@@ -275,7 +275,7 @@ final class ImpactDifferentialTest {
             String caller = "caller-" + number;
             JsonNode result = until(second, second.request(path).header("tagbahn-caller", caller), all -> true);
             Watch watch = new Watch(caller, path, result.get("token").asText(), instances(result));
-            var unused = second.client().sendAsync(poll(watch, 45_000).build(), HttpResponse.BodyHandlers.discarding());
+            var _ = second.client().sendAsync(poll(watch, 45_000).build(), HttpResponse.BodyHandlers.discarding());
             watches.add(watch);
         }
         return watches;

@@ -136,8 +136,9 @@ final class ImpactSafetyTest {
             boolean isBreaking = impact.get("breaking").asBoolean();
             assertThat(impact.get("incomplete")).as(context).isEmpty();
             assertThat(receipt.status()).as(context).isEqualTo(isBreaking ? 409 : 200);
-            if (isBreaking) {
-                succeed(Reply.of(upload(isTaxonomy, "")));
+            Answer byDefault = isBreaking ? upload(isTaxonomy, "") : receipt;
+            if (byDefault.status() == 409) {
+                succeed(Reply.of(upload(isTaxonomy, "?force")));
             }
             verdicts.add(isBreaking);
             callers.add(newCaller());
@@ -146,6 +147,11 @@ final class ImpactSafetyTest {
             Set<String> listedAfter = listing();
             boolean hasListingShrunk = !listedAfter.containsAll(listedBefore);
             List<Caller> harmed = harmed(before, after);
+            if (hasCutOff(before, after)) {
+                assertThat(byDefault.status()).as(context).isEqualTo(409);
+            } else {
+                assertThat(byDefault.json().path("detail").asText()).as(context).doesNotContain("last host");
+            }
             Set<Attempt> denied = new HashSet<>(allowedBefore);
             denied.removeAll(allowedAfter);
             if (!isBreaking) {
@@ -394,6 +400,15 @@ final class ImpactSafetyTest {
             }
         }
         return allowed;
+    }
+
+    /** Returns whether a program has lost its last instance. */
+    private static boolean hasCutOff(Map<Asked, Result> before, Map<Asked, Result> after) {
+        return before.entrySet().stream()
+                .filter(each -> !each.getKey().caller().api().equals("person")
+                        && !each.getValue().found().isEmpty())
+                .anyMatch(each ->
+                        Objects.requireNonNull(after.get(each.getKey())).found().isEmpty());
     }
 
     /** Returns the callers that fail, lose a service, or gain an instance that they excluded. */

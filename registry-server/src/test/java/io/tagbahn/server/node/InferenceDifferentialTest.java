@@ -346,7 +346,8 @@ class InferenceDifferentialTest {
         AtomicBoolean over = new AtomicBoolean();
         List<CompletableFuture<Integer>> readers = new ArrayList<>();
         for (String node : cluster.ids()) {
-            readers.add(CompletableFuture.supplyAsync(() -> read(node, countOf, over)));
+            // The nodes need the common pool, which has only one thread on two cores.
+            readers.add(CompletableFuture.supplyAsync(() -> read(node, countOf, over), Thread.ofPlatform()::start));
         }
         for (int i = 0; i < 10; i++) {
             cluster.at("n" + (1 + i % 3)).putOntology(IRI, i % 2 == 0 ? without : with);

@@ -48,7 +48,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ontologies and semantic discovery, over Thrift. */
-@Tag("new-jdk")
 class InferenceTest {
 
     private static final String OBRAS = "http://example.org/obras";

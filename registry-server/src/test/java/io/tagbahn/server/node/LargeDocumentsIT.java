@@ -141,7 +141,7 @@ class LargeDocumentsIT {
                 .isEqualTo(LOADED);
         assertThat(node.web().get("/v1/matches?concept=concept-1099").response().body())
                 .contains("9001");
-        assertThat(node.web().delete(PATH).status()).isEqualTo(204);
+        assertThat(node.web().delete(PATH + "?force").status()).isEqualTo(204);
     }
 
     @Test

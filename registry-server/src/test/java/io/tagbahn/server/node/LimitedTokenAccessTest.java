@@ -19,6 +19,8 @@ import io.tagbahn.thrift.RegisterQuery;
 import io.tagbahn.thrift.Scope;
 import io.tagbahn.thrift.TokenLimits;
 import io.tagbahn.thrift.TokenQuery;
+import io.tagbahn.thrift.WatchTarget;
+import io.tagbahn.thrift.WithdrawnQuery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -26,7 +28,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a token that is limited to some names or concepts may do on the Thrift port. */
-@Tag("new-jdk")
 class LimitedTokenAccessTest extends AccessFixture {
 
     @Test
@@ -51,6 +52,35 @@ class LimitedTokenAccessTest extends AccessFixture {
         List.of("1", "3").forEach(operator::setStatus);
         assertThat(operator.findWithdrawn("1", "2", "3", "unknown")).containsExactly("1", "3");
         assertThat(books.findWithdrawn("1", "2", "3", "unknown")).containsExactly("1");
+    }
+
+    @Test
+    void tokenLearnsThatAnInstanceHasLeftItsSightOnlyIfItCouldSeeIt() {
+        Node node = node("a");
+        AccessCaller operator = operator(node);
+        TokenQuery query =
+                new TokenQuery(List.of(Scope.READ)).setLimits(new TokenLimits().setConcepts(List.of(NS + "Book")));
+        AccessCaller books = caller(node, operator.create(query).getToken());
+        List<String> ids = List.of("book", "retagged", "secret", "unknown");
+        WithdrawnQuery plain = new WithdrawnQuery(ids).setIgnoreChecks(true);
+        WithdrawnQuery judged = plain.deepCopy().setTarget(WatchTarget.serviceTags(List.of(NS + "Book")));
+        operator.register("retagged", "shop", NS + "Book");
+        operator.register("secret", "shop", NS + "Payment");
+        for (long leaseMillis : List.of(3_600_000, 1_000)) {
+            for (String id : ids.subList(0, 3)) {
+                operator.register(new RegisterQuery(
+                                instance(id, "shop", "10.0.0.1", 80),
+                                List.of(NS + (id.equals("book") ? "Book" : "Money")))
+                        .setLeaseMillis(leaseMillis));
+            }
+            if (leaseMillis == 1_000) {
+                await().until(() -> operator.listInstances() == 0);
+            } else {
+                assertThat(books.findWithdrawn(plain)).containsExactly("retagged");
+            }
+            assertThat(books.findWithdrawn(judged)).containsExactly("retagged");
+            assertThat(operator.findWithdrawn(judged)).containsExactly("retagged", "secret");
+        }
     }
 
     @Test

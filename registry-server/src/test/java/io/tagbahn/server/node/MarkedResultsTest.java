@@ -60,8 +60,11 @@ class MarkedResultsTest {
     }
 
     private void register(String service) {
-        String body = "{'service': '%s', 'host': '10.0.0.1', 'port': 80, 'leaseMillis': 3600000, 'tags': ['urn:x:%s']}";
-        assertThat(web.put("/v1/instances/" + service + "-1", body.formatted(service, service))
+
+        assertThat(web.put(
+                                "/v1/instances/" + service + "-1",
+                                "{'service': '%s', 'host': '10.0.0.1', 'port': 80, 'leaseMillis': 3600000, 'tags': ['urn:x:%s']}"
+                                        .formatted(service, service))
                         .status())
                 .isEqualTo(200);
     }

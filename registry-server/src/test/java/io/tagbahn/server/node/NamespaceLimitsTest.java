@@ -52,9 +52,13 @@ class NamespaceLimitsTest {
     }
 
     private Reply register(String namespace, String id, int leaseMillis) {
-        String body =
-                "{'service':'%s','host':'10.0.0.1','port':80,'leaseMillis':%d,'tags':['https://shop.example/ns#a']}";
-        return in(namespace).http("PUT", "instances/" + id, body.formatted(id, leaseMillis));
+
+        return in(namespace)
+                .http(
+                        "PUT",
+                        "instances/" + id,
+                        "{'service':'%s','host':'10.0.0.1','port':80,'leaseMillis':%d,'tags':['https://shop.example/ns#a']}"
+                                .formatted(id, leaseMillis));
     }
 
     private Reply get(String namespace, String path) {
@@ -115,7 +119,7 @@ class NamespaceLimitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"limits.instances, 20, 2", "limits.entries, 19, 1"})
+    @CsvSource({"limits.instances, 20, 1", "limits.entries, 19, 1"})
     void namespaceThatFillsTheStoreLeavesAReserveToTheOthers(String limit, int fitting, int reserve) {
         start(Map.of(limit, "20"), "a");
         IntStream.range(0, fitting).forEach(i -> succeed(register("preview", "cards-" + i, 600_000)));

@@ -13,6 +13,7 @@ import io.tagbahn.server.node.config.NumberRange;
 import io.tagbahn.server.node.config.Setting;
 import io.tagbahn.server.node.config.Settings;
 import io.tagbahn.server.store.LeaseTerms;
+import io.tagbahn.server.store.SelfPreservationConfig;
 import io.tagbahn.server.store.StoreLimits;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -55,7 +57,8 @@ class NodeConfigTest {
                         Duration.ofSeconds(1),
                         Duration.ofHours(24),
                         Duration.ofMinutes(10),
-                        Duration.ofDays(7)));
+                        Duration.ofDays(7),
+                        SelfPreservationConfig.DEFAULT));
         assertThat(config.limits().store())
                 .isEqualTo(new StoreLimits(
                         1_000_000,
@@ -64,7 +67,7 @@ class NodeConfigTest {
                         12_288_000,
                         100_000,
                         10_000,
-                        MemoryLimits.of(Runtime.getRuntime().maxMemory())));
+                        MemoryLimits.ofThisJvm(OptionalLong.empty())));
         assertThat(config.limits().service()).isEqualTo(new ServiceLimits(10_000, 10_000, 100_000, 16_384_000 - 1_024));
         assertThat(config.limits().writesQueuedMax()).isEqualTo(10_000);
         long inboundBytesMax = Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 4);
@@ -106,7 +109,8 @@ class NodeConfigTest {
                         Duration.ofSeconds(10),
                         Duration.ofHours(1),
                         Duration.ofSeconds(90),
-                        Duration.ofDays(1)));
+                        Duration.ofDays(1),
+                        SelfPreservationConfig.DEFAULT));
     }
 
     @Test
@@ -132,14 +136,7 @@ class NodeConfigTest {
 
         assertThat(limits)
                 .isEqualTo(new LimitsConfig(
-                        new StoreLimits(
-                                1,
-                                2,
-                                3,
-                                3 << 18,
-                                4,
-                                5,
-                                MemoryLimits.of(Runtime.getRuntime().maxMemory())),
+                        new StoreLimits(1, 2, 3, 3 << 18, 4, 5, MemoryLimits.ofThisJvm(OptionalLong.empty())),
                         new ServiceLimits(6, 7, 8, (1 << 20) - 1_024),
                         9));
     }
@@ -159,8 +156,7 @@ class NodeConfigTest {
                         Map.entry("rpc.outbound-bytes", "64kB"),
                         Map.entry("rpc.first-frame-timeout", "1s"),
                         Map.entry("rpc.stalled-frame-timeout", "2s"),
-                        Map.entry("rpc.idle-timeout", "3s"),
-                        Map.entry("rpc.heartbeat-pause", "4ms")))
+                        Map.entry("rpc.idle-timeout", "3s")))
                 .rpc();
 
         assertThat(rpc)
@@ -240,9 +236,16 @@ class NodeConfigTest {
         assertThat(range(setting).parse(range(setting).max() + unit))
                 .isEqualTo(range(setting).max());
         for (String value : List.of(
-                range(setting).min() - 1 + unit, range(setting).max() + 1 + unit, "", "-1", "1e3", "x", "1.5s")) {
+                range(setting).min() - 1 + unit, range(setting).max() + 1 + unit, "", "-1", "1e3", "x", "1.5ms")) {
             assertThatThrownBy(() -> setting.parse(value)).as(value).isInstanceOf(InvalidConfig.class);
         }
+    }
+
+    @Test
+    void aSettingTakesTheDurationsOfAnOption() {
+        NumberRange range = new NumberRange(Setting.Kind.DURATION, 0, 3_600_000);
+
+        assertThat(List.of("1.5m", "90s", "90 S", "90000ms")).map(range::parse).containsOnly(90_000L);
     }
 
     @Test

@@ -35,12 +35,10 @@ import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real node, over real connections. */
-@Tag("new-jdk")
 class NodeTest {
 
     private static final String HORROR = "<http://example.org/obras#Livro> <http://example.org/obras#temUmGenero>"

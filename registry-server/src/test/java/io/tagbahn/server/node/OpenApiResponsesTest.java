@@ -6,45 +6,43 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
-import com.networknt.schema.ValidationMessage;
+import com.networknt.schema.InputFormat;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.tagbahn.server.node.TestingWeb.Answer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Validates a response of every HTTP operation against the OpenAPI document. */
-@Tag("new-jdk")
 final class OpenApiResponsesTest extends HttpApiFixture {
 
     @Test
     void responsesMatchTheOpenApiDocument() throws Exception {
         Set<String> seen = new HashSet<>();
         JsonNode document = web.get("/v1/openapi.json").json();
-        JsonSchemaFactory factory = JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012);
+        SchemaRegistry schemas = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
         put("/v1/ontologies/" + encoded(ONTOLOGY));
         Answer granted = register(
                 "a",
                 "s",
                 ",'namedPorts':{'m':1},'locality':{'node':'n','zone':'z','region':'r'},'metadata':{'k':'v'},'tags':['HTTP://x.org/','"
                         + NS + "Livro']");
-        check(factory, document, seen, "put", "/v1/instances/{id}", granted);
+        check(schemas, document, seen, "put", "/v1/instances/{id}", granted);
         long generation = granted.json().get("generation").asLong();
         String weight = "/v1/instances/{id}/weight";
-        check(factory, document, seen, "delete", weight, web.delete("/v1/instances/a/weight"));
-        check(factory, document, seen, "put", weight, web.put("/v1/instances/a/weight", "{'weight':5}"));
+        check(schemas, document, seen, "delete", weight, web.delete("/v1/instances/a/weight"));
+        check(schemas, document, seen, "put", weight, web.put("/v1/instances/a/weight", "{'weight':5}"));
         check(
-                factory,
+                schemas,
                 document,
                 seen,
                 "put",
                 "/v1/instances/{id}/status",
                 web.put("/v1/instances/a/status", "{'status':'up'}"));
         check(
-                factory,
+                schemas,
                 document,
                 seen,
                 "put",
@@ -78,30 +76,30 @@ final class OpenApiResponsesTest extends HttpApiFixture {
                 "/v1/callers",
                 "/v1/sparql?query=" + encoded("SELECT * { ?s ?p ?o } LIMIT 1"),
                 "/v1/matches?explain=true&concept=" + encoded(NS + "Obra"))) {
-            check(factory, document, seen, "get", path.replaceAll("\\?.*", ""), web.get(path));
+            check(schemas, document, seen, "get", path.replaceAll("\\?.*", ""), web.get(path));
         }
-        check(factory, document, seen, "get", "/v1/watch", web.get("/v1/watch?concept=" + encoded(NS + "Obra")));
-        check(factory, document, seen, "get", "/v1/instances/{id}", web.get("/v1/instances/a"));
+        check(schemas, document, seen, "get", "/v1/watch", web.get("/v1/watch?concept=" + encoded(NS + "Obra")));
+        check(schemas, document, seen, "get", "/v1/instances/{id}", web.get("/v1/instances/a"));
         String topology = "{'entry':'a','services':{'a':{'image':'a','port':1}},'nodes':[{'hostname':'n'}]}";
-        check(factory, document, seen, "post", "/v1/tags", web.post("/v1/tags", "<> a <urn:payment> ."));
-        check(factory, document, seen, "post", "/v1/plan", web.post("/v1/plan", topology));
-        check(factory, document, seen, "get", "/v1/services/{name}/instances", web.get("/v1/services/s/instances"));
+        check(schemas, document, seen, "post", "/v1/tags", web.post("/v1/tags", "<> a <urn:payment> ."));
+        check(schemas, document, seen, "post", "/v1/plan", web.post("/v1/plan", topology));
+        check(schemas, document, seen, "get", "/v1/services/{name}/instances", web.get("/v1/services/s/instances"));
         Answer asked = web.send(web.request("/v1/sparql")
                 .header("content-type", "application/sparql-query")
                 .POST(TestingWeb.body("ASK {}")));
-        check(factory, document, seen, "post", "/v1/sparql", asked);
-        check(factory, document, seen, "post", "/v1/query", web.post("/v1/query", "{'all':['s']}"));
-        check(factory, document, seen, "post", "/v1/watch", web.post("/v1/watch", "{'all':['s']}"));
-        check(factory, document, seen, "post", "/v1/lookups", web.post("/v1/lookups", "{'tags':['s']}"));
+        check(schemas, document, seen, "post", "/v1/sparql", asked);
+        check(schemas, document, seen, "post", "/v1/query", web.post("/v1/query", "{'all':['s']}"));
+        check(schemas, document, seen, "post", "/v1/watch", web.post("/v1/watch", "{'all':['s']}"));
+        check(schemas, document, seen, "post", "/v1/lookups", web.post("/v1/lookups", "{'tags':['s']}"));
         check(
-                factory,
+                schemas,
                 document,
                 seen,
                 "post",
                 "/v1/instances",
                 web.post("/v1/instances", "{'service':'s','host':'h','port':1}"));
         check(
-                factory,
+                schemas,
                 document,
                 seen,
                 "post",
@@ -109,29 +107,29 @@ final class OpenApiResponsesTest extends HttpApiFixture {
                 web.post("/v1/heartbeats", "{'leases':[{'instanceId':'x','generation':1}]}"));
         Answer made =
                 web.post("/v1/tokens", "{'scopes':['read'],'limits':{'names':['s']},'note':'n','ttlMillis':60000}");
-        check(factory, document, seen, "post", "/v1/tokens", made);
+        check(schemas, document, seen, "post", "/v1/tokens", made);
         String namespace = "/v1/namespaces/{name}";
-        check(factory, document, seen, "put", namespace, web.put("/v1/namespaces/pr-1", "{'fallback':['default']}"));
-        check(factory, document, seen, "delete", namespace, web.delete("/v1/namespaces/pr-1"));
+        check(schemas, document, seen, "put", namespace, web.put("/v1/namespaces/pr-1", "{'fallback':['default']}"));
+        check(schemas, document, seen, "delete", namespace, web.delete("/v1/namespaces/pr-1"));
         check(
-                factory,
+                schemas,
                 document,
                 seen,
                 "delete",
                 "/v1/tokens/{id}",
                 web.delete("/v1/tokens/" + made.json().at("/info/id").asText()));
-        check(factory, document, seen, "put", "/v1/ontologies/{iri}", put("/v1/ontologies/" + encoded(ONTOLOGY)));
-        check(factory, document, seen, "get", "/v1/ontologies/{iri}", web.get("/v1/ontologies/" + encoded(ONTOLOGY)));
+        check(schemas, document, seen, "put", "/v1/ontologies/{iri}", put("/v1/ontologies/" + encoded(ONTOLOGY)));
+        check(schemas, document, seen, "get", "/v1/ontologies/{iri}", web.get("/v1/ontologies/" + encoded(ONTOLOGY)));
         check(
-                factory,
+                schemas,
                 document,
                 seen,
                 "delete",
                 "/v1/ontologies/{iri}",
                 web.delete("/v1/ontologies/" + encoded(ONTOLOGY)));
-        check(factory, document, seen, "delete", "/v1/instances/{id}", web.delete("/v1/instances/a"));
+        check(schemas, document, seen, "delete", "/v1/instances/{id}", web.delete("/v1/instances/a"));
         Answer problem = web.get("/v1/instances/a");
-        check(factory, document, seen, "get", "/v1/instances/{id}", problem);
+        check(schemas, document, seen, "get", "/v1/instances/{id}", problem);
         assertThat(problem.header("content-type")).isEqualTo("application/problem+json");
 
         Set<String> all = new HashSet<>();
@@ -151,7 +149,7 @@ final class OpenApiResponsesTest extends HttpApiFixture {
     }
 
     private static void check(
-            JsonSchemaFactory factory, JsonNode document, Set<String> seen, String method, String path, Answer answer) {
+            SchemaRegistry schemas, JsonNode document, Set<String> seen, String method, String path, Answer answer) {
         seen.add(method + " " + path);
         String status = String.valueOf(answer.status());
         JsonNode response =
@@ -179,7 +177,8 @@ final class OpenApiResponsesTest extends HttpApiFixture {
         ObjectNode schema = ((ObjectNode) content.get("schema")).deepCopy();
         schema.set("components", document.get("components").deepCopy());
         forbidUndocumentedFields(schema);
-        Set<ValidationMessage> wrong = factory.getSchema(schema).validate(answer.json());
+        var wrong =
+                schemas.getSchema(schema.toString()).validate(answer.response().body(), InputFormat.JSON);
         assertThat(wrong)
                 .as("%s %s: %s", method, path, answer.response().body())
                 .isEmpty();

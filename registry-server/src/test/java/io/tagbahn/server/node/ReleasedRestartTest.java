@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,13 +33,16 @@ final class ReleasedRestartTest {
             strings = {"d340ca40", "f9fd6a50", "74aad88b", "01d94ea4", "eee2616d", "5b9a6aef", "522d5a58", "57ce9823"})
     void singleNodeKeepsItsLeasesAndCallers(String release, @TempDir Path folder) throws IOException {
         Path fixture = FIXTURES.resolve(release);
-        JsonNode recorded =
-                new ObjectMapper().readTree(fixture.resolve("callers.json").toFile());
+        JsonNode recorded = new ObjectMapper()
+                .readTree(Files.readString(fixture.resolve("callers.json")).replace("days=2", "days=…"));
         try (Node node = restart(fixture, folder.resolve("data"))) {
             TestingWeb web = new TestingWeb(node.httpAddress().orElseThrow());
             await().until(() -> web.get("/health/ready").status() == 200);
 
             assertThat(rows(web.get("/v1/callers").json())).isNotEmpty().containsAll(rows(recorded));
+            assertThat(web.get("/v1/callers").response().body()).doesNotContain("days=2");
+            await().until(() -> !Files.readString(folder.resolve("data/callers"), StandardCharsets.ISO_8859_1)
+                    .contains("days=2"));
 
             JsonNode products = web.get("/v1/query?all=Product").json();
             assertThat(products.findValuesAsText("id")).containsExactly("books-1");

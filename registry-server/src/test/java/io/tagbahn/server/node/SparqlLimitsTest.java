@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The SPARQL queries that a node refuses or stops. */
-@Tag("new-jdk")
 @Tag("extended")
 class SparqlLimitsTest extends SparqlFixture {
 

@@ -13,13 +13,11 @@ import java.util.List;
 import java.util.Locale;
 import org.apache.jena.query.QueryExecution;
 import org.apache.jena.rdf.model.Model;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** SPARQL queries from a stock HTTP client to one node of a three-node cluster. */
-@Tag("new-jdk")
 class SparqlTest extends SparqlFixture {
 
     @Test
@@ -64,6 +62,24 @@ class SparqlTest extends SparqlFixture {
                 .isTrue();
         assertThat(ask("ASK { { :Filme :temUmGenero :Terror } UNION { :Obra a :Livro } }"))
                 .isFalse();
+    }
+
+    @Test
+    void selectorIsToldThatDescriptionsAreNotAsserted() {
+        var response = post(PREFIXES + "SELECT ?provider { ?provider :temUmGenero ?genre } ORDER BY ?genre LIMIT 1");
+
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).contains("descriptions are not asserted", "tagbahn discover --sparql FILE");
+    }
+
+    @Test
+    void reportMayNameAVariableProviderAndFindNothing() {
+        assertThat(column("SELECT ?provider { ?tag tb:subject ?provider ; tb:object :Nothing }"))
+                .isEmpty();
+        assertThat(column("SELECT ?provider { GRAPH ?ontology { ?provider a :Nothing } }"))
+                .isEmpty();
+        assertThat(column("SELECT ?provider FROM <" + OBRAS + "> { ?provider a :Nothing }"))
+                .isEmpty();
     }
 
     @Test

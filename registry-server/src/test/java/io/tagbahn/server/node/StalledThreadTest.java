@@ -91,7 +91,7 @@ final class StalledThreadTest {
             case "eureka-fetches" -> () -> web.get("/eureka/apps");
             default -> () -> {};
         };
-        CompletableFuture<?> unused = CompletableFuture.runAsync(work, task -> new Thread(task).start());
+        CompletableFuture<?> _ = CompletableFuture.runAsync(work, task -> new Thread(task).start());
     }
 
     @AfterEach

@@ -292,9 +292,11 @@ final class TestingCaller implements AutoCloseable {
                 Discovery.query_result::getSuccess));
     }
 
+    /** Uploads a document, whatever harm it does. */
     OntologyReceipt putOntology(String iri, String turtle) {
         return putOntology(
-                new PutOntologyQuery(iri, ByteBuffer.wrap(turtle.getBytes(StandardCharsets.UTF_8)), "text/turtle"));
+                new PutOntologyQuery(iri, ByteBuffer.wrap(turtle.getBytes(StandardCharsets.UTF_8)), "text/turtle")
+                        .setForce(true));
     }
 
     OntologyReceipt putOntology(PutOntologyQuery query) {
@@ -324,7 +326,7 @@ final class TestingCaller implements AutoCloseable {
     void removeOntology(String iri) {
         call(
                 "removeOntology",
-                new Discovery.removeOntology_args(new OntologyQuery(iri)),
+                new Discovery.removeOntology_args(new OntologyQuery(iri).setForce(true)),
                 Discovery.removeOntology_result::new,
                 result -> "done");
     }

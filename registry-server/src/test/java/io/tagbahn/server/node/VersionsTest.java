@@ -56,6 +56,12 @@ final class VersionsTest {
                             Gossip.exchange_result::new,
                             (result, answer) -> result.setSuccess(answer),
                             (arguments, call) -> refused(arguments.getMessage()[0], new byte[0]))
+                    .method(
+                            "isNewNode",
+                            Gossip.isNewNode_args::new,
+                            Gossip.isNewNode_result::new,
+                            Gossip.isNewNode_result::setSuccess,
+                            (arguments, call) -> CompletableFuture.completedFuture(false))
                     .build();
             server = RpcServer.start(
                     loops, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), service, RpcLimits.defaults());

@@ -35,7 +35,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The catalogue and watches, over Thrift. */
-@Tag("new-jdk")
 @Tag("extended")
 class WatchTest {
 

@@ -99,6 +99,7 @@ final class PlannerTest {
 
         assertThat(compose.at(check).asText())
                 .contains("3002 /health", "front-london-1", "user-auth-london-1", "cache-london-1", "mongo")
+                .contains("Tagbahn-Caller-Kind: person")
                 .doesNotContain("virginia");
         assertThat(swarm.at(check).asText()).contains("3002 /health").doesNotContain("tagbahn-registry");
         assertThat(List.of(compose, swarm))

@@ -16,8 +16,10 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.InstanceDigest;
 import io.tagbahn.server.protocol.OperatorOverride;
+import io.tagbahn.server.protocol.RecordFingerprint;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.sim.Seeds;
 import io.tagbahn.server.store.Buckets;
@@ -132,7 +134,16 @@ class DigestsTest {
                 () -> store.apply(
                         new Change.RecordCopy(instance, entries, generation, 9_000, 9_000, OperatorOverride.NONE, 0),
                         now),
-                () -> store.apply(new Change.PostedCopy(instance, entries, generation, OperatorOverride.NONE, 0), now),
+                () -> store.apply(
+                        new Change.PostedCopy(
+                                instance,
+                                entries,
+                                generation,
+                                OperatorOverride.NONE,
+                                0,
+                                HealthVerdict.NONE,
+                                RecordFingerprint.UNKNOWN),
+                        now),
                 () -> store.apply(new Change.Removal(id, generation, coin), now),
                 () -> store.setStatus(id, coin ? InstanceStatus.UP : InstanceStatus.DRAINING, "", now),
                 () -> store.setVerdict(instance, coin, "", now),

@@ -47,7 +47,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node uses BoringSSL where it can, and accepts and refuses the same keys as with the JDK. */
 @Tag("slow") // needs OpenSSL
-@Tag("new-jdk")
 final class BoringSslTest {
 
     private static final String FILES = """

@@ -41,7 +41,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * {@code former}, and {@code twin}, which has the name of {@code root}. Likewise, {@code rekeyed} has the name of {@code ca}.
  */
 @Tag("slow") // needs OpenSSL
-@Tag("new-jdk")
 final class ChainRenewalTest {
 
     private static final Map<String, List<IssuedCertificate>> certificates = new HashMap<>();

@@ -5,7 +5,7 @@ import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.MemberState;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.cache.ReadCache;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.changes.Retention;
@@ -105,7 +105,7 @@ public final class SingleNodeCluster {
 
     /** Like {@link #data(Cluster, InferenceEngine, Supplier)}, with an empty read cache. */
     public static NodeData data(Cluster cluster, InferenceEngine engine) {
-        return data(cluster, engine, () -> new ReadCache(cluster, Closure::empty, 1 << 20));
+        return data(cluster, engine, () -> new ReadCache(cluster, TermClosure::empty, 1 << 20));
     }
 
     @SuppressWarnings("TypeParameterUnusedInFormals") // it never returns

@@ -10,7 +10,9 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.OperatorOverride;
+import io.tagbahn.server.protocol.RecordFingerprint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +46,9 @@ class NameEntriesTest {
                             StoreKeys.keys(namespace, entries),
                             1,
                             OperatorOverride.NONE,
-                            0),
+                            0,
+                            HealthVerdict.NONE,
+                            RecordFingerprint.UNKNOWN),
                     new Now(0, 0));
             expected.addAll(StoreKeys.keys(namespace, NAMES));
         }

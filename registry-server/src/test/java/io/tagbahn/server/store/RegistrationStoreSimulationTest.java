@@ -55,7 +55,8 @@ class RegistrationStoreSimulationTest {
             Duration.ofMillis(10),
             Duration.ofMillis(100),
             Duration.ofMillis(50),
-            Duration.ofDays(1));
+            Duration.ofDays(1),
+            SelfPreservationConfig.DEFAULT);
 
     private static final long START_MILLIS = 1_700_000_000_000L;
 

@@ -20,6 +20,7 @@ import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
 import io.tagbahn.server.limits.MemoryLimits;
 import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.protocol.FullStore;
 import io.tagbahn.server.protocol.RegisterCommand;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,7 +124,7 @@ class RegistrationStoreTest {
                                 RegisterMode.ADD,
                                 OptionalLong.empty()),
                         START))
-                .isInstanceOf(InvalidArgument.class)
+                .matches(FullStore::isRefusal)
                 .hasMessageContaining("6");
         assertThat(names()).containsExactly("a", "b", "c", "d", "s", "t");
     }
@@ -306,11 +307,11 @@ class RegistrationStoreTest {
         assertRefused("serviceTags", with(request("i", "s", "c"), RegisterMode.ADD));
         assertRefused("serviceTags", request("j", "s", "a", "b", "c"));
         store.register(request("j", "s", "c", "d"), START);
-        assertRefused("serviceTags", request("k", "s", "e", "f"));
+        assertFull("limits.entries", request("k", "s", "e", "f"));
         assertThat(names()).containsExactly("a", "b", "c", "d", "s");
         store.register(request("k", "s", "e"), START);
         assertThat(store.entryCount()).isEqualTo(6);
-        assertRefused("instance", request("l", "s"));
+        assertFull("limits.instances", request("l", "s"));
         assertThat(store.instanceCount()).isEqualTo(3);
 
         store.setStatus(new InstanceId("i"), InstanceStatus.DRAINING, "", START);
@@ -319,6 +320,14 @@ class RegistrationStoreTest {
                 .isInstanceOfSatisfying(
                         InvalidArgument.class, e -> assertThat(e.field()).isEqualTo("instanceId"));
         assertThat(peers("s")).containsExactly("k");
+    }
+
+    private void assertFull(String setting, RegisterCommand request) {
+        List<String> before = names();
+        assertThatThrownBy(() -> store.register(request, START))
+                .matches(FullStore::isRefusal)
+                .hasMessageContaining(setting);
+        assertThat(names()).isEqualTo(before);
     }
 
     private void assertRefused(String field, RegisterCommand request) {

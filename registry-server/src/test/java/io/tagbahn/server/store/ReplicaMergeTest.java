@@ -13,6 +13,7 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.Registrant;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.server.limits.MemoryLimits;
@@ -21,6 +22,7 @@ import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.OperatorOverride;
+import io.tagbahn.server.protocol.RecordFingerprint;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.replication.ExpectedCopies;
 import java.time.Duration;
@@ -35,6 +37,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Merges copies from other nodes, in any order and with duplicates. */
@@ -69,7 +72,13 @@ class ReplicaMergeTest {
 
     private static Change.PostedCopy posted(int port, long generation, String... entries) {
         return new Change.PostedCopy(
-                instance(port), List.copyOf(new TreeSet<>(List.of(entries))), generation, OperatorOverride.NONE, 0);
+                instance(port),
+                List.copyOf(new TreeSet<>(List.of(entries))),
+                generation,
+                OperatorOverride.NONE,
+                0,
+                HealthVerdict.NONE,
+                RecordFingerprint.UNKNOWN);
     }
 
     private ApplyOutcome.Kind apply(Change change) {
@@ -174,6 +183,34 @@ class ReplicaMergeTest {
         store.register(registration(hidden), NOW);
         store.apply(record(relayed, copy(store).generation() + 1, "urn:a"), NOW);
         assertThat(copy(store).verdict().awaitsFirstProbe()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void processWhoseLeaseExpiredReturnsHiddenUnlessItsCheckHadPassed(boolean hasPassed, boolean expiresElsewhere) {
+        store.ownAll(/* hasOtherHomes= */ true);
+        Instance hidden =
+                instance(1).withCheck(HealthCheck.of(new HealthProbe.Tcp()).withHiddenUntilPass());
+        long generation = store.register(registration(hidden).from(Registrant.NEW_PROCESS), NOW)
+                .generation();
+        if (hasPassed) {
+            store.setVerdict(hidden, /* failing= */ false, "", NOW);
+        }
+        long lateMillis = store.leaseDefault().toMillis() + 1_000;
+        Now late = new Now(Duration.ofMillis(lateMillis).toNanos(), 1_700_000_000_000L + lateMillis);
+        for (long millis = 0; millis <= lateMillis; millis += 100) {
+            store.tick(new Now(Duration.ofMillis(millis).toNanos(), 1_700_000_000_000L + millis));
+        }
+        if (expiresElsewhere) {
+            store.apply(new Change.Removal(ID, generation, true), late);
+        } else {
+            store.expire(new LeaseRef(ID, generation), late.nanos(), late);
+        }
+        assertThat(store.contains(ID)).isFalse();
+
+        store.register(registration(hidden).from(Registrant.SAME_PROCESS), late);
+
+        assertThat(store.snapshot(ID, late).orElseThrow().verdict().failing()).isEqualTo(!hasPassed);
     }
 
     @Test
@@ -332,13 +369,15 @@ class ReplicaMergeTest {
     void newerStatusOverrideWinsFromAnyCopy() {
         OperatorOverride word = new OperatorOverride(InstanceStatus.DRAINING, "why", 7);
         apply(record(1, 5, "a"));
-        apply(new Change.PostedCopy(instance(1), List.of("a"), 4, word, 0));
+        apply(new Change.PostedCopy(
+                instance(1), List.of("a"), 4, word, 0, HealthVerdict.NONE, RecordFingerprint.UNKNOWN));
         assertThat(store.forEachAvailable("a", peer -> assertThat(peer).isNull()))
                 .isTrue();
 
         apply(new Change.RecordCopy(
                 instance(1), List.of("a", "s"), 6, LEASE, LEASE, new OperatorOverride(InstanceStatus.UP, "", 8), 0));
-        apply(new Change.PostedCopy(instance(1), List.of("a"), 6, word, 0));
+        apply(new Change.PostedCopy(
+                instance(1), List.of("a"), 6, word, 0, HealthVerdict.NONE, RecordFingerprint.UNKNOWN));
         List<InstanceView> peers = new ArrayList<>();
         store.forEachAvailable("a", peers::add);
         assertThat(peers).hasSize(1);

@@ -11,6 +11,7 @@ import io.tagbahn.server.protocol.RecoveryStatus;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.RestoredLeases;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -46,8 +47,8 @@ final class RestoredIndexTest {
     void otherNodesReceiveTheIds() {
         index.set(id(SMALL, 1), true);
         index.tick();
-        ReplicaStatus sent =
-                new ReplicaStatus(1, true, true, List.of()).withRecovery(new RecoveryStatus(0, index.own(), false));
+        ReplicaStatus sent = new ReplicaStatus(1, true, true, List.of(), OptionalLong.empty(), RecoveryStatus.NONE)
+                .withRecovery(new RecoveryStatus(0, index.own(), false));
 
         assertThat(WirePeer.fromWire(WirePeer.toWire(sent))
                         .recovery()

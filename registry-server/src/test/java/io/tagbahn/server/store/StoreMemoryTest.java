@@ -143,15 +143,15 @@ class StoreMemoryTest {
     }
 
     @Test
-    void anotherNamespaceHasAReserve() {
+    void anotherNamespaceGetsHalfOfTheReserve() {
         fill();
 
         int others = countUntil(number ->
                 catchThrowable(() -> store.register(command(TEAM, number, RegisterMode.REPLACE, List.of()), NOW))
                         != null);
 
-        assertThat(others).isGreaterThan(10);
-        assertThat(used()).isBetween(MEMORY.bytesMax(), MEMORY.bytesMax() * 11 / 10);
+        assertThat(others).isPositive();
+        assertThat(used()).isBetween(MEMORY.bytesMax() * 104 / 100, MEMORY.bytesMax() * 106 / 100);
     }
 
     @Test

@@ -79,8 +79,10 @@ class CodecTest {
 
     @Test
     void packetsRoundTrip() {
-        assertThat(PacketCodec.decode(packet(MESSAGES))).contains(new Packet("cluster", "sender", MESSAGES));
-        assertThat(PacketCodec.decode(packet(List.of()))).contains(new Packet("cluster", "sender", List.of()));
+        assertThat(PacketCodec.decode(packet(MESSAGES)))
+                .contains(new Packet("cluster", "sender", Optional.empty(), MESSAGES));
+        assertThat(PacketCodec.decode(packet(List.of())))
+                .contains(new Packet("cluster", "sender", Optional.empty(), List.of()));
     }
 
     @Test
@@ -132,7 +134,7 @@ class CodecTest {
                 .slice(ack)
                 .bytes();
         assertThat(PacketCodec.decode(bytes))
-                .contains(new Packet("cluster", "sender", List.of(new Message.Ack(5, "b"))));
+                .contains(new Packet("cluster", "sender", Optional.empty(), List.of(new Message.Ack(5, "b"))));
     }
 
     @Test

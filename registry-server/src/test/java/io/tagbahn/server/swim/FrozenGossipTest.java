@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,7 +34,8 @@ class FrozenGossipTest {
         assertThat(CodecTest.samples().stream().map(HexFormat.of()::formatHex).toList())
                 .containsExactlyElementsOf(frozen());
         byte[] packet = HexFormat.of().parseHex(frozen().get(0));
-        assertThat(PacketCodec.decode(packet)).contains(new Packet("cluster", "sender", CodecTest.MESSAGES));
+        assertThat(PacketCodec.decode(packet))
+                .contains(new Packet("cluster", "sender", Optional.empty(), CodecTest.MESSAGES));
         for (int i = 0; i < CodecTest.STREAM_MESSAGES.size(); i++) {
             assertThat(StreamCodec.decode(HexFormat.of().parseHex(frozen().get(i + 1))))
                     .contains(CodecTest.STREAM_MESSAGES.get(i));

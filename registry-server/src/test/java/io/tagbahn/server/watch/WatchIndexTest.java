@@ -7,11 +7,11 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.RdfFormat;
-import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.internal.OntologyParser;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -31,10 +31,10 @@ class WatchIndexTest {
 
     private final WatchIndex index = new WatchIndex();
 
-    private static Closure closure(String axioms) {
+    private static TermClosure closure(String axioms) {
         String document = "@prefix : <" + NS + "> . @prefix rdfs: <http://www.w3.org/2000/01/rdf-schema#> ."
                 + " @prefix owl: <http://www.w3.org/2002/07/owl#> . " + axioms;
-        return Closure.of(List.of(new OntologyParser()
+        return TermClosure.of(List.of(new OntologyParser()
                 .parse(new Iri("http://example.org/i"), RdfFormat.TURTLE, document.getBytes(StandardCharsets.UTF_8))));
     }
 
@@ -103,7 +103,7 @@ class WatchIndexTest {
                         .get(random.nextInt(5));
                 axioms.append(any(random, false) + " " + kind + " " + any(random, false) + " . ");
             }
-            Closure closure = closure(axioms.toString());
+            TermClosure closure = closure(axioms.toString());
             index.closure(closure);
             for (int change = 0; change < 20; change++) {
                 List<String> changed = new ArrayList<>();

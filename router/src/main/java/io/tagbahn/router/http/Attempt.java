@@ -4,11 +4,12 @@ package io.tagbahn.router.http;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.tagbahn.client.ProviderRow;
 import io.tagbahn.client.calls.CalledHost;
 import io.tagbahn.client.calls.FailureKind;
 import io.tagbahn.client.calls.HostRejected;
-import io.tagbahn.client.calls.HttpRules;
 import io.tagbahn.client.calls.NotSent;
+import io.tagbahn.client.internal.calls.HttpRules;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Instance;
 import io.tagbahn.text.Causes;
@@ -326,12 +327,16 @@ final class Attempt {
         boolean exclusive = dedicated || (upstream.version() != HttpVersion.HTTP_2 && !requestEnded);
         if (exclusive) {
             // A half-sent request must not return to the pool, and the instance may never read what is still unsent.
-            var unused = Pipelines.context(upstream.connection()).close();
+            var _ = Pipelines.context(upstream.connection()).close();
         } else if (upstream.version() == HttpVersion.HTTP_2) {
             Http2Retirement.cancel(upstream);
         } else {
             upstream.cancel();
         }
+    }
+
+    ProviderRow row() {
+        return host.row();
     }
 
     Instance instance() {

@@ -98,7 +98,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     private void checkLater(ChannelHandlerContext own) {
         check = new LoopScheduler(own.executor()).after(limits.headerTimeout().dividedBy(CHECKS_PER_TIMEOUT), () -> {
             if (requests == 0 && nanos.getAsLong() - deadlineNanos >= 0) {
-                var unused = own.channel().close(); // lets HTTP/2 and TLS say goodbye
+                var _ = own.channel().close(); // lets HTTP/2 and TLS say goodbye
                 abort();
             } else {
                 checkLater(own);
@@ -236,7 +236,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
 
     /** Closes the socket once everything that was written has been sent. */
     void closeWhenFlushed() {
-        var unused = Objects.requireNonNull(context)
+        var _ = Objects.requireNonNull(context)
                 .channel()
                 .writeAndFlush(Unpooled.EMPTY_BUFFER)
                 .addListener(flushed -> abort());
@@ -245,6 +245,6 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     /** Closes the socket without waiting for unsent data. */
     void abort() {
         condemn();
-        var unused = Objects.requireNonNull(context).close();
+        var _ = Objects.requireNonNull(context).close();
     }
 }

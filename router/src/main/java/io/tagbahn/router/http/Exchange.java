@@ -3,15 +3,18 @@ package io.tagbahn.router.http;
 
 import io.netty.handler.codec.http2.Http2Error;
 import io.tagbahn.client.calls.CalledHost;
-import io.tagbahn.client.calls.DeclaredSelection;
 import io.tagbahn.client.calls.FailureKind;
-import io.tagbahn.client.calls.HttpRules;
-import io.tagbahn.client.calls.Relay;
-import io.tagbahn.client.calls.RelayedCall;
+import io.tagbahn.client.internal.calls.DeclaredSelection;
+import io.tagbahn.client.internal.calls.HttpRules;
+import io.tagbahn.client.internal.calls.Relay;
+import io.tagbahn.client.internal.calls.RelayedCall;
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.RegistryException;
 import io.tagbahn.router.Dispatcher;
+import io.tagbahn.router.RateLimiter;
 import io.tagbahn.router.RoutedCall;
 import io.tagbahn.router.routes.Route;
+import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.text.Causes;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -79,7 +82,8 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     private boolean closeAfterResponse;
     private boolean finished;
 
-    private record Routed(RequestHead head, Route route, RequestBody body, Duration timeout) {}
+    private record Routed(
+            RequestHead head, Route route, @Nullable SparqlSelector values, RequestBody body, Duration timeout) {}
 
     Exchange(ProxyLoop loop, ConnectionGuard guard, HttpServerRequest request) {
         this.loop = loop;
@@ -123,7 +127,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         try {
             route(head);
         } catch (Refusal | IllegalArgumentException e) {
-            refuse(Refusal.of(e, Optional.empty()));
+            refuse(refusalOf(e, Optional.empty()));
         }
     }
 
@@ -135,6 +139,10 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
 
     PausedInput pausedInput(HttpVersion version, long length) {
         return new PausedInput(call, version, length, this::cutOff);
+    }
+
+    PausedInput pausedTunnel() {
+        return PausedInput.ofTunnel(call, this::cutOff);
     }
 
     /** Ends an exchange for which there is no memory. An HTTP/1.1 connection would keep its buffers, so it is closed. */
@@ -150,12 +158,13 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     private void route(RequestHead head) {
         interim.readExpectation(head);
         Route route = loop.routes.find(head, request);
+        SparqlSelector values = RequestValues.of(route, head.target(), request.headers());
         loop.headers.forward(request, head, route, guard.peer());
         ProxyHeaders.propagateTrace(request.headers(), call.traceParent());
         Duration timeout =
                 route.timeout().orElse(loop.dispatcher.config().calls().timeout());
         PausedInput input = pausedInput(request.version(), head.length());
-        routed = new Routed(head, route, new RequestBody(loop, request, head, input, this), timeout);
+        routed = new Routed(head, route, values, new RequestBody(loop, request, head, input, this), timeout);
         if (head.length() == 0) {
             relay();
             return;
@@ -167,9 +176,28 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
 
     private void relay() {
         Route route = routed().route();
-        relayed = call.relay(
-                route.destination(), routed().timeout(), route.limiter().orElse(loop.dispatcher.rateLimiter()), this);
-        var unused = relayed.handle(this::relayEnded).exceptionally(this::crashed);
+        RateLimiter limiter = route.limiter().orElse(loop.dispatcher.rateLimiter());
+        if (route.rows() == Route.Rows.BODY) {
+            new RowListing(this, loop, call, route, request.response())
+                    .start(routed().values(), limiter, routed().timeout());
+            return;
+        }
+        relayed = call.relay(route.destination(), routed().values(), routed().timeout(), limiter, this);
+        var _ = relayed.handle(this::relayEnded).exceptionally(this::crashed);
+    }
+
+    void setTimer(Duration delay, Runnable task) {
+        timer.cancel();
+        timer = loop.after(delay, task);
+    }
+
+    void beginOwnResponse(int ownStatus) {
+        status = ownStatus;
+        announceClose();
+    }
+
+    boolean isFinished() {
+        return finished;
     }
 
     // ------------------------------------------------------------ attempts
@@ -319,7 +347,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
             if (held != null && held.response() != null) {
                 respond(held);
             } else if (!forwardReset()) {
-                refuse(Refusal.of(Objects.requireNonNull(failure), call.registryError()));
+                refuse(refusalOf(Objects.requireNonNull(failure), call.registryError()));
             }
         } else if (stream) {
             watchStream(request.bytesRead());
@@ -330,7 +358,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     }
 
     /** Reports a bug that the future would otherwise hide, and leaves no client waiting. */
-    private boolean crashed(Throwable bug) {
+    boolean crashed(Throwable bug) {
         log.error("cannot relay a response", bug);
         abort();
         return false;
@@ -425,11 +453,12 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         }
         current = attempt;
         try {
-            ProxyHeaders.reverse(upstream, request, attempt.instance());
+            loop.headers.reverse(upstream, request, attempt.instance(), routed().route());
         } catch (IllegalArgumentException e) { // a header that HTTP/2 allows and HTTP/1.1 does not
             refuse(Refusal.badGateway());
             return;
         }
+        RowOutput.addHeaders(request.response().headers(), routed().route(), attempt.row(), loop.failures::warn);
         status = upstream.statusCode();
         if (status == 101) {
             Tunnel.open(this, loop, upstream, request);
@@ -477,7 +506,11 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         return true;
     }
 
-    private void refuse(Refusal refusal) {
+    Refusal refusalOf(Throwable failure, Optional<RegistryException> registryError) {
+        return loop.headers.isIngress ? Refusal.forOutsiders(failure) : Refusal.of(failure, registryError);
+    }
+
+    void refuse(Refusal refusal) {
         if (finished) {
             return;
         }

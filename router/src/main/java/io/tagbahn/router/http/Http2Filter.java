@@ -89,7 +89,7 @@ final class Http2Filter extends Http2FrameListenerDecorator {
     private static final class FailedWrites extends ChannelOutboundHandlerAdapter {
         @Override
         public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-            var unused = context.write(message).addListener(written -> {
+            var _ = context.write(message).addListener(written -> {
                 if (written.isSuccess() || written.cause() instanceof IOException) {
                     promise.trySuccess();
                 } else {

@@ -75,7 +75,7 @@ final class Http2Retirement extends Http2ConnectionAdapter {
     private void retire() {
         context.executor().execute(() -> {
             if (!isRetired() && context.channel().isActive()) {
-                var unused = codec.goAway(
+                var _ = codec.goAway(
                         context, 0, Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER, context.newPromise());
                 context.flush();
                 closeIfDrained();
@@ -102,7 +102,7 @@ final class Http2Retirement extends Http2ConnectionAdapter {
     private void closeIfDrained() {
         context.executor().execute(() -> {
             if (connection.numActiveStreams() == 0) {
-                var unused = context.channel().close();
+                var _ = context.channel().close();
             }
         });
     }

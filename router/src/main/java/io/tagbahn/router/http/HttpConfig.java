@@ -29,6 +29,8 @@ public record HttpConfig(
         ClientLimits limits,
         Set<String> allowedHosts) {
 
+    private static final String INGRESS = "ingress";
+
     /**
      * Returns the settings of a plain listener with one event loop per core and no routes. Requests may name their target
      * only if the address is on the loopback.
@@ -89,6 +91,11 @@ public record HttpConfig(
     /** Returns the settings of a second listener for outsiders, who can reach only the routes and the default target. */
     public HttpConfig ingressOn(InetSocketAddress outside) {
         return new HttpConfig(
-                "ingress", outside, threads, routes, defaultTarget, false, trustForwarded, tls, limits, Set.of());
+                INGRESS, outside, threads, routes, defaultTarget, false, trustForwarded, tls, limits, Set.of());
+    }
+
+    /** Returns whether the clients are outsiders, who must not learn any internal address. */
+    boolean isIngress() {
+        return name.equals(INGRESS);
     }
 }

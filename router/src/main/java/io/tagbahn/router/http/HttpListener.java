@@ -46,7 +46,7 @@ public final class HttpListener implements Listener {
         this.tlsReloader = new TlsReloader(config.tls());
         HttpServerOptions server = serverOptions(config, tlsReloader);
         HttpClientOptions client = Upstreams.options(tlsReloader.current());
-        ProxyHeaders headers = new ProxyHeaders(config.trustForwarded());
+        ProxyHeaders headers = new ProxyHeaders(config.trustForwarded(), config.isIngress());
         RouteTable routes = new RouteTable(dispatcher, config);
         routes.replace(List.of());
         this.routesFile = config.routes().map(file -> RoutesFile.watch(file, dispatcher, routes));

@@ -85,7 +85,7 @@ final class HttpRuntime implements AutoCloseable {
                 return;
             }
             connections.incrementAndGet();
-            var unused = accepted.closeFuture().addListener(closed -> connections.decrementAndGet());
+            var _ = accepted.closeFuture().addListener(closed -> connections.decrementAndGet());
             ConnectionGuard guard = new ConnectionGuard(limits, memory, nanos);
             accepted.pipeline().addFirst(guard, guard.halfClose);
             if (usesTls) {

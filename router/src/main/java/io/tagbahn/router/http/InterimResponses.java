@@ -60,7 +60,9 @@ final class InterimResponses {
     /** Forwards an interim response, which a connection filter has presented as early hints. */
     void forward(MultiMap headers) {
         long status = ProxyHeaders.length(headers.get(Pipelines.INTERIM_STATUS));
-        ProxyHeaders.removeHopByHop(headers.remove(Pipelines.INTERIM_STATUS).remove(HttpHeaders.CONTENT_LENGTH));
+        ProxyHeaders.removeHopByHop(headers.remove(Pipelines.INTERIM_STATUS)
+                .remove(HttpHeaders.CONTENT_LENGTH)
+                .remove(ProxyHeaders.ROW));
         // Interim responses have no flow control, so those that the client does not read are dropped.
         boolean wanted = status == 100
                 ? !continued

@@ -2,6 +2,7 @@
 package io.tagbahn.router.http;
 
 import io.netty.util.AsciiString;
+import io.tagbahn.client.ProviderRow;
 import io.tagbahn.model.Instance;
 import io.tagbahn.router.routes.Route;
 import io.vertx.core.MultiMap;
@@ -19,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,8 @@ final class ProxyHeaders {
     static final CharSequence SERVICE = AsciiString.cached("tagbahn-service");
     static final CharSequence CONCEPT = AsciiString.cached("tagbahn-concept");
     static final CharSequence INSTANCE = AsciiString.cached("Tagbahn-Instance");
+    static final CharSequence VALUES = AsciiString.cached("Tagbahn-Values");
+    static final CharSequence ROW = AsciiString.cached(ProviderRow.HEADER);
     static final CharSequence TRACE_PARENT = AsciiString.cached("traceparent");
     static final CharSequence GRPC_STATUS = AsciiString.cached("grpc-status");
 
@@ -53,8 +57,9 @@ final class ProxyHeaders {
             "transfer-encoding",
             "upgrade",
             "http2-settings");
-    /** Meant for the router. A service that copies them to its own calls would call itself. */
-    private static final List<AsciiString> CONSUMED = names("host", "tagbahn-service", "tagbahn-concept");
+    /** Meant for the router. A service that copies them to its own calls would call itself, or pass on a forged row. */
+    private static final List<AsciiString> CONSUMED =
+            names("host", "tagbahn-service", "tagbahn-concept", "tagbahn-values", "tagbahn-row", "tagbahn_row");
     /** Claims about the client or its request, which only a trusted proxy may make. CGI reads an underscore as a dash. */
     private static final Pattern FORWARDING = Pattern.compile(
             "(?i)x-forwarded(?:-.*)?|forwarded(?:-for)?|x-real-ip|(?:x-|true-|x-cluster-)?client-ip|x-(?:url-)?scheme"
@@ -65,13 +70,23 @@ final class ProxyHeaders {
     private static final Pattern VALID_TRACE_PARENT = Pattern.compile(
             "(?!ff|00.{54})[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(?:-.*)?");
 
+    private static final List<AsciiString> LOCATIONS = names("location", "content-location");
+
+    /** The rest has no leading slashes, with which a path would name another host. */
+    private static final Pattern HTTP_URL = Pattern.compile(
+            "(?i)http(?<secure>s)?://(?<host>\\[[^]]*]|[^/:?#]*)(?::(?<port>\\d{1,5}))?(?![^/?#])[/\\\\\\s]*+(?<rest>.*)");
+
     private static final int CALLER_CHARS_MAX = 64;
+
+    /** Whether the clients are outsiders, who must not learn any internal address. */
+    final boolean isIngress;
 
     private final boolean trustForwarded;
     private final String pseudonym =
             "tagbahn-" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-";
 
-    ProxyHeaders(boolean trustForwarded) {
+    ProxyHeaders(boolean trustForwarded, boolean isIngress) {
+        this.isIngress = isIngress;
         this.trustForwarded = trustForwarded;
     }
 
@@ -240,20 +255,48 @@ final class ProxyHeaders {
     }
 
     /** Copies the status and the end-to-end headers of an instance's response. */
-    static void reverse(HttpClientResponse from, HttpServerRequest request, Instance instance) {
+    void reverse(HttpClientResponse from, HttpServerRequest request, Instance instance, Route route) {
         HttpServerResponse to = request.response();
         to.setStatusCode(from.statusCode());
         if (from.version() != HttpVersion.HTTP_2 && !from.statusMessage().equals(to.getStatusMessage())) {
             to.setStatusMessage(from.statusMessage());
         }
-        removeHopByHop(to.headers().addAll(from.headers()));
+        removeHopByHop(to.headers().addAll(from.headers()).remove(ROW));
         // 426 must name the protocols (RFC 9110, section 15.5.22). Only HTTP/1.1 can upgrade.
         String protocols = from.statusCode() == 426 ? joined(from.headers(), HttpHeaders.UPGRADE, ", ") : null;
         if (protocols != null && request.version() == HttpVersion.HTTP_1_1) {
             to.headers().set(HttpHeaders.CONNECTION, HttpHeaders.UPGRADE).set(HttpHeaders.UPGRADE, protocols);
         }
         DateHeader.addIfAbsent(to);
-        to.headers().set(INSTANCE, printable(instance.id().value()));
+        if (isIngress) {
+            to.headers().remove(INSTANCE); // the instance may have copied it from a call of its own
+            LOCATIONS.forEach(name -> hideOwnAddress(to.headers(), name, instance, route));
+        } else {
+            to.headers().set(INSTANCE, printable(instance.id().value()));
+        }
+    }
+
+    /** Turns a URL at the instance's own address into a path of the route, as nginx's {@code proxy_redirect} does. */
+    static void hideOwnAddress(MultiMap headers, CharSequence name, Instance instance, Route route) {
+        String value = headers.get(name);
+        Matcher url = value == null ? null : HTTP_URL.matcher(value);
+        if (url == null || !url.matches()) {
+            return;
+        }
+        int usual = url.group("secure") == null ? 80 : 443;
+        int port = url.group("port") == null ? usual : Integer.parseInt(url.group("port"));
+        String host = url.group("host").replace("[", "").replace("]", "");
+        if (host.equalsIgnoreCase(instance.host().toString())
+                && (port == instance.port() || instance.namedPorts().containsValue(port))) {
+            String path = (route.stripPrefix() ? route.prefix() : "") + "/" + url.group("rest");
+            // A name without a port may be a public site, such as a payment provider's. The route cannot lead to all of
+            // its paths.
+            boolean mayBePublic =
+                    url.group("port") == null && instance.host().address().isEmpty();
+            if (!mayBePublic || route.matchesPath(path.split("[?#]", 2)[0])) {
+                headers.set(name, path);
+            }
+        }
     }
 
     static void removeHopByHop(MultiMap headers) {

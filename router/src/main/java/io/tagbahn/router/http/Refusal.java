@@ -49,7 +49,26 @@ final class Refusal extends RuntimeException {
         return new Refusal(502, "no valid response from the instance");
     }
 
-    /** Maps the failure of a call. The details never show an instance's address, because clients may be outsiders. */
+    /** Like {@link #of}, without the failure's message, which may name an instance, a node or a query. */
+    static Refusal forOutsiders(Throwable failure) {
+        Refusal refusal = of(failure, Optional.empty());
+        if (failure instanceof Refusal || failure.getCause() instanceof Refusal) {
+            return refusal;
+        }
+        return switch (refusal.status) {
+            case 400 -> refusal.saying("the request cannot be routed");
+            case 429 -> refusal.saying("the rate limit is exceeded");
+            case 503 -> refusal.saying("no instance can take the request");
+            case 504 -> timeout();
+            default -> badGateway();
+        };
+    }
+
+    private Refusal saying(String detail) {
+        return new Refusal(status, detail, retryAfterSeconds);
+    }
+
+    /** Maps the failure of a call. */
     static Refusal of(Throwable failure, Optional<RegistryException> registryError) {
         String message = String.valueOf(failure.getMessage());
         if (failure instanceof Refusal refusal) {
@@ -71,6 +90,9 @@ final class Refusal extends RuntimeException {
                 || failure instanceof TooManyTargets
                 || failure instanceof MemoryExhausted) {
             return new Refusal(503, message, 1);
+        }
+        if (failure instanceof RegistryException error) {
+            return new Refusal(503, "cannot list the rows" + reason(error));
         }
         if (failure instanceof NotSent) {
             return new Refusal(503, "cannot connect to any instance");
@@ -98,6 +120,9 @@ final class Refusal extends RuntimeException {
         DateHeader.addIfAbsent(response);
         if (retryAfterSeconds > 0) {
             response.putHeader("Retry-After", Long.toString(retryAfterSeconds));
+        }
+        if (status == 405) {
+            response.putHeader(HttpHeaders.ALLOW, "GET, HEAD");
         }
         String detail = String.valueOf(getMessage());
         if (grpc) {

@@ -122,7 +122,7 @@ final class RequestBody {
         }
         if (ended && retained.size() <= 1 && !hasTrailers) {
             observer.sent();
-            var unused = retained.isEmpty() ? upstream.end() : upstream.end(retained.get(0));
+            var _ = retained.isEmpty() ? upstream.end() : upstream.end(retained.get(0));
             forgetIfOverflowed();
             return;
         }

@@ -3,7 +3,7 @@ package io.tagbahn.router.http;
 
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.tagbahn.client.calls.HttpRules;
+import io.tagbahn.client.internal.calls.HttpRules;
 import io.tagbahn.text.Causes;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;

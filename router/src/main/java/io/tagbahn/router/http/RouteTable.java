@@ -114,7 +114,7 @@ final class RouteTable implements RoutesFile.Table {
     }
 
     /** The HTTP decoder returns one character per byte. */
-    private static String utf8(String header) {
+    static String utf8(String header) {
         return new String(header.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
 }

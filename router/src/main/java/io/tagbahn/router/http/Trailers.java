@@ -65,7 +65,7 @@ final class Trailers {
             return upstream.write(Buffer.buffer()).onSuccess(written -> {
                 int id = (int) upstream.streamId();
                 if (codec.connection().stream(id) != null) {
-                    var unused = codec.encoder().writeHeaders(context, id, frame, 0, true, context.newPromise());
+                    var _ = codec.encoder().writeHeaders(context, id, frame, 0, true, context.newPromise());
                     context.channel().flush();
                 }
             });
@@ -89,10 +89,10 @@ final class Trailers {
             if (message instanceof LastHttpContent end) {
                 LastHttpContent last = new DefaultLastHttpContent(end.content());
                 trailers.forEach((name, value) -> last.trailingHeaders().add(name, value));
-                var unused = context.write(last, promise);
+                var _ = context.write(last, promise);
                 context.pipeline().remove(this);
             } else {
-                var unused = context.write(message, promise);
+                var _ = context.write(message, promise);
             }
         }
     }

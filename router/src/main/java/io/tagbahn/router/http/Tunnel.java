@@ -5,7 +5,6 @@ import io.tagbahn.concurrent.Scheduler;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.NetSocket;
 
 /** Copies bytes both ways between the client and the instance, after an upgrade such as the WebSocket handshake. */
@@ -46,12 +45,7 @@ final class Tunnel {
     }
 
     private void copy(NetSocket from, NetSocket to) {
-        Backpressure flow = new Backpressure(
-                loop,
-                from,
-                to,
-                exchange.pausedInput(HttpVersion.HTTP_1_1, RequestHead.UNKNOWN_LENGTH),
-                exchange::abort);
+        Backpressure flow = new Backpressure(loop, from, to, exchange.pausedTunnel(), exchange::abort);
         from.exceptionHandler(ProxyLoop::connectionFailed)
                 .handler(flow::write)
                 .closeHandler(closed -> {

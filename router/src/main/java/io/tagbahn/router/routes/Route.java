@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param timeout replaces the router's timeout
  * @param idempotent whether requests may be retried whatever their method
  * @param limiter replaces the router's rate limiter
+ * @param rows where the client gets the rows of a SPARQL query
  */
 public record Route(
         String host,
@@ -24,18 +25,31 @@ public record Route(
         boolean stripPrefix,
         Optional<Duration> timeout,
         boolean idempotent,
-        Optional<RateLimiter> limiter) {
+        Optional<RateLimiter> limiter,
+        Rows rows) {
+
+    /** The ways to show rows. */
+    public enum Rows {
+        HIDDEN,
+        /** The response of the provider gets its row as a header. */
+        HEADER,
+        /** The router calls nobody, and lists the rows. */
+        BODY
+    }
 
     /** Returns a route that matches every request and has the router's settings. */
     public static Route to(CallTarget target) {
-        return new Route("", "", Destination.of(target), false, Optional.empty(), false, Optional.empty());
+        return new Route("", "", Destination.of(target), false, Optional.empty(), false, Optional.empty(), Rows.HIDDEN);
     }
 
     /** @param requestHost without a port */
     public boolean matches(String requestHost, String path) {
-        return matchesHost(requestHost)
-                && hasPrefix(path)
-                && (path.length() == prefix.length() || path.charAt(prefix.length()) == '/');
+        return matchesHost(requestHost) && matchesPath(path);
+    }
+
+    /** @param path without a query */
+    public boolean matchesPath(String path) {
+        return hasPrefix(path) && (path.length() == prefix.length() || path.charAt(prefix.length()) == '/');
     }
 
     /** Ignores case only in the digits of percent escapes (RFC 3986, section 6.2.2.1). */

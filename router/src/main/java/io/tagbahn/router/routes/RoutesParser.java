@@ -2,7 +2,7 @@
 package io.tagbahn.router.routes;
 
 import io.tagbahn.client.calls.CallTarget;
-import io.tagbahn.client.calls.DeclaredSelection;
+import io.tagbahn.client.internal.calls.DeclaredSelection;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.MatchMode;
@@ -11,6 +11,7 @@ import io.tagbahn.router.Destination;
 import io.tagbahn.router.RateLimit;
 import io.tagbahn.router.RateLimiter;
 import io.tagbahn.router.Targets;
+import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
 import io.tagbahn.text.yaml.YamlFormat;
@@ -18,6 +19,7 @@ import io.tagbahn.text.yaml.YamlValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -46,6 +48,7 @@ final class RoutesParser {
     /** Other routers' parameters and regular expressions, which are also valid as literal paths. */
     private static final Pattern LIKE_A_PATTERN = Pattern.compile("/:[A-Za-z_]|[<\\[|^\\\\]|\\.\\+|\\$$");
 
+    private static final String FROM_REQUEST = DeclaredSelection.FROM_REQUEST;
     private static final List<String> KINDS = List.of("service", "tag", "concept", "statement", "query", "sparql");
 
     private final RateLimit defaultLimit;
@@ -87,22 +90,51 @@ final class RoutesParser {
     }
 
     private Route route(YamlValue rule) throws BadTextFile {
-        YamlValue.Fields fields =
-                rule.fields("match", "to", "strip-prefix", "timeout", "idempotent", "rate-limit", "target-rate-limit");
+        YamlValue.Fields fields = rule.fields(
+                "match", "to", "strip-prefix", "timeout", "idempotent", "rate-limit", "target-rate-limit", "rows");
         YamlValue.Fields match = fields.get("match").fields("host", "prefix");
         for (String key : List.of("host", "prefix")) {
             if (match.isEmpty(key)) {
                 match.get(key).warn("has no value, so it matches every request; give it one, or remove it");
             }
         }
+        String host = match.has("host") ? host(match.get("host")) : "";
+        String prefix = match.has("prefix") ? prefix(match.get("prefix")) : "";
+        Destination destination = destination(fields.get("to"), host + prefix);
         return new Route(
-                match.has("host") ? host(match.get("host")) : "",
-                match.has("prefix") ? prefix(match.get("prefix")) : "",
-                destination(fields.get("to")),
+                host,
+                prefix,
+                destination,
                 fields.has("strip-prefix") && fields.get("strip-prefix").bool(),
                 fields.has("timeout") ? Optional.of(timeout(fields.get("timeout"))) : Optional.empty(),
                 fields.has("idempotent") && fields.get("idempotent").bool(),
-                limiter(fields.get("rate-limit"), fields.get("target-rate-limit")));
+                limiter(fields.get("rate-limit"), fields.get("target-rate-limit")),
+                rows(fields, destination));
+    }
+
+    private static Route.Rows rows(YamlValue.Fields fields, Destination destination) throws BadTextFile {
+        YamlValue value = fields.get("rows");
+        if (fields.isEmpty("rows")) {
+            throw value.error("has no value; give it header or body, or remove it");
+        } else if (value.isAbsent()) {
+            return Route.Rows.HIDDEN;
+        } else if (destination
+                .selection()
+                .filter(selection -> selection.query() instanceof SparqlSelector)
+                .isEmpty()) {
+            throw value.error("applies only to a route with sparql; remove it");
+        }
+        Route.Rows rows = switch (value.text().strip().toLowerCase(Locale.ROOT)) {
+            case "header" -> Route.Rows.HEADER;
+            case "body" -> Route.Rows.BODY;
+            default -> throw value.error("must be header or body, got '" + value.text() + "'");
+        };
+        for (String key : List.of("strip-prefix", "idempotent")) {
+            if (rows == Route.Rows.BODY && fields.has(key)) {
+                throw fields.get(key).error("does not apply to rows: body, which calls no instance; remove it");
+            }
+        }
+        return rows;
     }
 
     private static String host(YamlValue value) throws BadTextFile {
@@ -158,9 +190,9 @@ final class RoutesParser {
         return Optional.of(new RateLimiter(limit, nanos));
     }
 
-    private Destination destination(YamlValue to) throws BadTextFile {
-        YamlValue.Fields fields =
-                to.fields(Stream.concat(KINDS.stream(), Stream.of("namespace", "reasoner", "bind", "ties"))
+    private Destination destination(YamlValue to, String place) throws BadTextFile {
+        YamlValue.Fields fields = to.fields(
+                Stream.concat(KINDS.stream(), Stream.of("namespace", "reasoner", "bind", FROM_REQUEST, "ties"))
                         .toArray(String[]::new));
         List<String> given = KINDS.stream().filter(fields::has).toList();
         if (given.size() != 1) {
@@ -168,7 +200,7 @@ final class RoutesParser {
         }
         String kind = given.get(0);
         fields.get(kind).warnIfSeveral();
-        Optional<DeclaredSelection> selection = selection(kind, fields);
+        Optional<DeclaredSelection> selection = selection(kind, fields).map(declared -> declared.at(place));
         CallTarget target = selection.isPresent() ? selection.get().target() : target(kind, fields.get(kind));
         YamlValue namespace = fields.get("namespace");
         if (fields.isEmpty("namespace")) {
@@ -191,7 +223,7 @@ final class RoutesParser {
             throw reasoner.error("has no value; give it rdfs, owl or a rules file, or remove it");
         }
         boolean isQuery = kind.equals("sparql");
-        for (String key : List.of("bind", "ties")) {
+        for (String key : List.of("bind", FROM_REQUEST, "ties")) {
             if (!isQuery && fields.has(key)) {
                 throw fields.get(key).error("applies only to sparql, not to " + kind);
             }
@@ -210,6 +242,18 @@ final class RoutesParser {
         for (Map.Entry<String, YamlValue> value : fields.get("bind").entries().entrySet()) {
             values.put(value.getKey(), value.getValue().text());
         }
+        YamlValue requested = fields.get(FROM_REQUEST);
+        if (fields.isEmpty(FROM_REQUEST)) {
+            throw requested.error(
+                    "has no value; give it variables and their kinds, as in {party: number}, or remove it");
+        }
+        Map<String, String> kinds = new LinkedHashMap<>();
+        for (Map.Entry<String, YamlValue> each : requested.entries().entrySet()) {
+            if (each.getValue().isAbsent() || each.getValue().isMapping()) {
+                throw each.getValue().error("needs a kind, such as number; write a prefix in quotes, as in \":\"");
+            }
+            kinds.put(each.getKey(), each.getValue().text());
+        }
         String question = fields.get(kind).text().strip();
         String rules = reasoner.isAbsent()
                 ? DeclaredSelection.REASONER_DEFAULT
@@ -217,10 +261,14 @@ final class RoutesParser {
         try {
             return Optional.of(
                     isQuery
-                            ? DeclaredSelection.sparql(question, values, withTies, rules, documents)
+                            ? DeclaredSelection.sparql(question, values, kinds, withTies, rules, documents)
                             : DeclaredSelection.concept(question, rules, documents));
         } catch (InvalidArgument e) {
-            throw fields.get(fields.has(e.field()) ? e.field() : kind).error(e.reason());
+            YamlValue variable = requested.entries().get(e.field().replace(FROM_REQUEST + ".", ""));
+            throw (e.field().startsWith(FROM_REQUEST + ".") && variable != null
+                            ? variable
+                            : fields.get(fields.has(e.field()) ? e.field() : kind))
+                    .error(e.reason());
         }
     }
 

@@ -10,7 +10,7 @@ import io.tagbahn.client.calls.FailureKind;
 import io.tagbahn.client.calls.HostRejected;
 import io.tagbahn.client.calls.NoHosts;
 import io.tagbahn.client.calls.NotSent;
-import io.tagbahn.client.calls.RelayedCall;
+import io.tagbahn.client.internal.calls.RelayedCall;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InvalidArgument;

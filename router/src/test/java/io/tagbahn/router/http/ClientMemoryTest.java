@@ -13,9 +13,16 @@ import io.tagbahn.router.RoutedCall;
 import io.tagbahn.router.Router;
 import io.tagbahn.router.RouterConfig;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.Http2Settings;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -202,6 +209,27 @@ class ClientMemoryTest {
             assertThat(new String(socket.getInputStream().readNBytes(12), US_ASCII))
                     .isEqualTo("HTTP/1.1 200");
         }
+    }
+
+    /** The client's flow-control window holds back a response, which is too short to pause the instance. */
+    @Test
+    void shortBacklogNeedsOnlyItsOwnMemory() {
+        HttpClient client = fixture.vertx.createHttpClient(new HttpClientOptions()
+                .setProtocolVersion(HttpVersion.HTTP_2)
+                .setHttp2ClearTextUpgrade(false)
+                .setInitialSettings(new Http2Settings().setInitialWindowSize(1_000)));
+        InetSocketAddress address = router.address("http");
+        Future<Buffer> body = client.request(HttpMethod.GET, address.getPort(), address.getHostString(), "/")
+                .compose(request ->
+                        request.putHeader("Tagbahn-Service", "transfers").send().compose(HttpClientResponse::body));
+        await().until(() -> !transfers.isEmpty());
+        takeAll(other::reserve);
+        other.release(2L * CHUNK.length());
+
+        transfers.remove().accept(response -> response.setChunked(true).end(CHUNK));
+
+        assertThat(ProxyFixture.join(body)).isEqualTo(CHUNK);
+        ProxyFixture.join(client.close());
     }
 
     @Test

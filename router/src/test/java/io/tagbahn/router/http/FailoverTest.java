@@ -69,9 +69,10 @@ final class FailoverTest {
     @Test
     void distantInstanceGainsNoRequestsByAnsweringQuicklyWithErrors() {
         AtomicInteger errors = new AtomicInteger();
+        AtomicInteger delayMillis = new AtomicInteger();
         int slow = fixture.serve(request -> Vertx.currentContext()
                 .owner()
-                .setTimer(40, timer -> request.response().end()));
+                .setTimer(delayMillis.get(), timer -> request.response().end()));
         int broken = fixture.serve(request -> {
             errors.incrementAndGet();
             request.response().setStatusCode(404).end();
@@ -79,8 +80,9 @@ final class FailoverTest {
         fixture.register(instance("release", slow).withLocality(on("here", "zone-1")));
         fixture.register(instance("release", broken).withLocality(on("there", "zone-2")));
 
-        // Overlapping requests make the router measure the distant instance.
+        // The router measures the distant instance once the near one has slowed down.
         while (errors.get() == 0) {
+            assertThat(delayMillis.addAndGet(10)).isLessThan(1_000);
             Stream.generate(() -> fixture.sendAsync(
                             request(router.address("http"), "/").header("Tagbahn-Service", "release")))
                     .limit(4)

@@ -233,7 +233,7 @@ final class FaultTableTest {
 
         assertThat(fixture.metrics(router)
                         .lines()
-                        .filter(line -> line.contains("breakers_opened") && line.contains("best=0")))
+                        .filter(line -> line.contains("breakers_opened") && line.contains("at /SLOW/")))
                 .isNotEmpty()
                 .allMatch(line -> line.endsWith(" 0.0"));
     }
@@ -335,7 +335,7 @@ final class FaultTableTest {
 
         private void abandonIfHanging(String id, Runnable cancel) {
             if (fault == Fault.HANG_UNTIL_ABANDONED) {
-                var unused = arrival(id).thenRun(() -> later(cancel));
+                var _ = arrival(id).thenRun(() -> later(cancel));
             }
         }
     }

@@ -78,7 +78,7 @@ final class ProtocolsTest {
 
     private static String body(HttpClientRequest request, String sent) {
         Future<Buffer> body = request.response().compose(HttpClientResponse::body);
-        var unused = sent.isEmpty() ? request.end() : request.setChunked(true).end(sent);
+        var _ = sent.isEmpty() ? request.end() : request.setChunked(true).end(sent);
         return join(body).toString();
     }
 

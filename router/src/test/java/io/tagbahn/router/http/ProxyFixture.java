@@ -58,8 +58,12 @@ final class ProxyFixture implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     ProxyFixture(Path folder) {
+        this(folder, Map.of("node.drain", "0s"));
+    }
+
+    ProxyFixture(Path folder, Map<String, String> settings) {
         this.folder = folder;
-        this.node = TestNodes.start(folder.resolve("node"), Map.of("node.drain", "0s"));
+        this.node = TestNodes.start(folder.resolve("node"), settings);
         this.registry = TestClients.connect(TestNodes.address(node));
     }
 

@@ -56,7 +56,8 @@ final class RouterThreadsTest {
         await().until(() -> get(router, "http", "/pay").equals("200 cards /pay"));
         CompletableFuture<Void> released = new CompletableFuture<>();
         try {
-            Objects.requireNonNull(fixture.registry.threads().get(thread)).execute(released::join);
+            Objects.requireNonNull(fixture.registry.engine().threads().get(thread))
+                    .execute(released::join);
 
             await().until(() -> get(router, "admin", "/health").equals("503 stalled"));
             assertThat(get(router, "admin", "/health/live")).isEqualTo("200 live");

@@ -12,12 +12,18 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.Registration;
+import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.Iri;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.router.RateLimit;
 import io.tagbahn.router.Router;
 import io.tagbahn.router.RouterConfig;
 import io.tagbahn.router.Targets;
+import io.tagbahn.router.routes.Route;
 import io.tagbahn.semantics.RdfFormat;
+import io.vertx.core.MultiMap;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,6 +36,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,6 +45,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How a request finds its target, and what the router records about it. */
 final class RoutingTest {
@@ -140,6 +149,64 @@ final class RoutingTest {
         assertThat(response.body()).contains("no route matches");
         assertThat(fixture.call(router, "cards", "GET", "").statusCode()).isEqualTo(200);
         assertThat(HttpConfig.on(new InetSocketAddress(0)).anyTarget()).isFalse();
+    }
+
+    @Test
+    void ingressNamesNoInstance() throws IOException {
+        int port = fixture.serve(request -> request.response()
+                .setStatusCode(302)
+                .putHeader("Tagbahn-Instance", "stock/10.0.0.9:80")
+                .putHeader("Content-Location", "https://cdn.shop.example/a")
+                .putHeader(
+                        "Location", "http://127.0.0.1:" + request.localAddress().port() + "//next?a=1")
+                .end());
+        fixture.register(ProxyFixture.instance("moved", port));
+
+        HttpConfig config = plain().withRoutes(fixture.routes("""
+                routes:
+                  - {match: {prefix: /moved}, to: {service: moved}, strip-prefix: true}
+                """));
+        Router router = fixture.router(RouterConfig.defaults(), config, config.ingressOn(ProxyFixture.ANY_PORT));
+        InetSocketAddress ingress = router.address("ingress");
+
+        HttpResponse<String> moved =
+                fixture.sendAsync(request(ingress, "/moved")).join();
+        assertThat(moved.headers().map().toString()).doesNotContain("127.0.0.1", "10.0.0.9");
+        assertThat(moved.headers().firstValue("Location")).hasValue("/moved/next?a=1");
+        assertThat(moved.headers().firstValue("Content-Location")).hasValue("https://cdn.shop.example/a");
+        assertThat(fixture.get(router, "/moved").headers().firstValue("Tagbahn-Instance"))
+                .isPresent();
+    }
+
+    /** A test cannot listen on the default port of a scheme. */
+    @ParameterizedTest
+    @CsvSource({"pay.example, /pay?a=1, true", "pay.example, /login, false", "10.0.0.9, /login, true"})
+    void ingressKeepsARedirectToASiteIfItLeavesTheRoute(String host, String path, boolean isHidden) {
+        Instance instance = Instance.of(new ServiceName("pay"), HostPort.parse(host + ":443"));
+        Route any = Route.to(CallTarget.named("pay"));
+        Route route =
+                new Route("", "/pay", any.destination(), false, Optional.empty(), false, Optional.empty(), any.rows());
+        MultiMap headers = MultiMap.caseInsensitiveMultiMap().set("Location", "https://" + host + path);
+
+        ProxyHeaders.hideOwnAddress(headers, "Location", instance, route);
+
+        assertThat(headers.get("Location")).isEqualTo(isHidden ? path : "https://" + host + path);
+    }
+
+    @Test
+    void errorsOfTheIngressDoNotQuoteTheTarget() throws IOException {
+        HttpConfig config = plain().withRoutes(fixture.routes("routes: [{to: {service: db.internal}, timeout: 50ms}]"));
+        Router router = fixture.router(RouterConfig.defaults(), config, config.ingressOn(ProxyFixture.ANY_PORT));
+
+        assertThat(fixture.get(router, "/").body()).contains("db.internal");
+        for (String type : List.of("text/plain", "application/grpc")) {
+            HttpResponse<String> refused = fixture.sendAsync(
+                            request(router.address("ingress"), "/").header("Content-Type", type))
+                    .join();
+            assertThat(refused.headers().map() + refused.body())
+                    .doesNotContain("db.internal")
+                    .contains("no instance can take");
+        }
     }
 
     @Test

@@ -111,7 +111,7 @@ final class SelectionRoutingTest {
 
         assertThat(fixture.get(router, "/fast").body()).isEqualTo("acme");
         assertThat(fixture.get(router, "/cheapest?maxDays=9").body()).isEqualTo("giro");
-        assertThat(fixture.metrics(router)).contains("target=\"selection cheapest.rq with maxDays=5 #");
+        assertThat(fixture.metrics(router)).contains("target=\"selection cheapest.rq with maxDays=… at /cheapest #");
 
         CompletableFuture<Void> left = CompletableFuture.runAsync(giro::close);
         awaitMove(router, "/cheapest", "giro", "acme");
@@ -157,6 +157,8 @@ final class SelectionRoutingTest {
         awaitMove(router, "/fast", "acme", "slow");
         write("routes.yaml", ROUTES.replace("maxDays: 5", "maxDays: 9"));
         awaitMove(router, "/cheapest", "giro", "slow");
+        awaitMetric(router, "targets 2");
+        assertThat(fixture.metrics(router)).containsPattern("tagbahn_router_instances\\{.*at /cheapest #");
         write("cheapest.rq", "\uFEFF" + QUERY.replace("BY ?fee", "BY ?d").replace("\n", "\r\n"));
         awaitMove(router, "/cheapest", "slow", "acme");
 

@@ -51,6 +51,25 @@ final class RoutesParserTest {
     }
 
     @Test
+    void errorsOfValuesAndRowsNameTheLineAndTheFix() {
+        Map.of(
+                        "to: {sparql: a.rq, from-request: {day: number}}", "did you mean ?days",
+                        "to: {sparql: a.rq, from-request: {days: integer}}", "days: must be iri, number",
+                        "to: {sparql: a.rq, from-request: {days: 'shop:'}}", "add a PREFIX line",
+                        "to: {sparql: a.rq, from-request: {days: }}", "needs a kind",
+                        "to: {sparql: a.rq, from-request: {d: number}}", "?days has no value",
+                        "to: {sparql: a.rq, bind: {days: 1}, from-request: {days: number}}", "name it only once",
+                        "to: {service: a, from-request: {days: number}}", "applies only to sparql",
+                        "{to: {service: a}, rows: header}", "applies only to a route with sparql",
+                        "{to: {sparql: a.rq, bind: {days: 1}}, rows: true}", "must be header or body",
+                        "{to: {sparql: a.rq, bind: {days: 1}}, rows: body, idempotent: true}", "calls no instance")
+                .forEach((rule, error) -> assertThatThrownBy(() -> parse("routes:\n  - " + rule), rule)
+                        .isInstanceOf(BadTextFile.class)
+                        .hasMessageStartingWith("routes.yaml:2: ")
+                        .hasMessageContaining(error));
+    }
+
+    @Test
     void selectionsShareABoundedNumberOfCopies() throws BadTextFile {
         String full = IntStream.range(0, RoutesParser.COPIES_MAX)
                 .mapToObj(i -> "\n  - to: {concept: a, reasoner: RDFS, namespace: n" + i + "}")

@@ -33,7 +33,7 @@ public final class SteadyCalls implements AutoCloseable {
     public SteadyCalls(Callable<String> call) {
         this.call = call;
         for (int i = 0; i < THREADS; i++) {
-            var unused = threads.scheduleWithFixedDelay(this::once, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = threads.scheduleWithFixedDelay(this::once, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

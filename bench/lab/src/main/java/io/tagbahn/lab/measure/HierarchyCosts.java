@@ -91,7 +91,9 @@ final class HierarchyCosts {
                     Description.read(FACTS, descriptions.get(i).getBytes(StandardCharsets.UTF_8))
                             .tags());
         }
-        client.ontologies().list().forEach(earlier -> client.ontologies().remove(earlier.iri()));
+        client.ontologies()
+                .list()
+                .forEach(earlier -> client.ontologies().withForce().remove(earlier.iri()));
         for (int i = 0; i < ontologies.size(); i++) {
             client.ontologies()
                     .put(new OntologyFile(new Iri("urn:ontology:" + i), RdfFormat.TURTLE, ontologies.get(i)));

@@ -6,7 +6,6 @@ import io.tagbahn.client.RegistrationListener;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.WatchListener;
-import io.tagbahn.client.Watches;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.InstanceWatch;
 import io.tagbahn.model.HostPort;
@@ -34,7 +33,7 @@ final class JavaFleetClient {
             }
         });
         for (int watch = 0; watch < FleetMember.WATCHES; watch++) {
-            Watches.raw(client).watch(List.of(member.watched(watch)), new Results(member, watch));
+            client.engine().rawWatches().watch(List.of(member.watched(watch)), new Results(member, watch));
         }
         InstanceWatch.of(client, CallTarget.named(member.watched(0)), new Drops(member));
         return client;

@@ -6,11 +6,11 @@ import io.tagbahn.model.Match;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.RdfFormat;
-import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.internal.OntologyParser;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -75,7 +75,7 @@ public final class MatchingBench {
     /** Returns whether all results were equal. */
     boolean run(PrintStream out) {
         long begun = System.nanoTime();
-        Closure closure = Closure.of(List.of(
+        TermClosure closure = TermClosure.of(List.of(
                 new OntologyParser().parse(new Iri("http://dbpedia.org/ontology/"), RdfFormat.TURTLE, document)));
         long compiled = System.nanoTime();
         TagIndex index = TagIndex.of(closure, tags);

@@ -146,9 +146,9 @@ final class ComparisonTest {
     @Test
     void sampleModeResultDoesNotReplaceTheAverageTime() {
         MicroRun run = MicroRun.parse("""
-                [{"benchmark": "io.tagbahn.client.calls.HostChoiceMicro.chooseHost", "mode": "avgt",
+                [{"benchmark": "io.tagbahn.client.internal.calls.HostChoiceMicro.chooseHost", "mode": "avgt",
                   "primaryMetric": {"scoreUnit": "ns/op", "rawData": [[7.5]]}},
-                 {"benchmark": "io.tagbahn.client.calls.HostChoiceMicro.chooseHost", "mode": "sample",
+                 {"benchmark": "io.tagbahn.client.internal.calls.HostChoiceMicro.chooseHost", "mode": "sample",
                   "primaryMetric": {"scoreUnit": "ns/op", "rawDataHistogram": [[[[742.0, 2]]]]}}]
                 """);
         assertThat(run.medians("HostChoiceMicro.chooseHost")).containsExactly(7.5);

@@ -5,12 +5,12 @@ import io.tagbahn.bench.harness.Dbpedia;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.MatchResult;
-import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.RdfFormat;
-import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.internal.MatchResult;
+import io.tagbahn.semantics.internal.OntologyParser;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -35,14 +35,14 @@ public class MatchingMicro {
 
     private final List<MatchQuery> queries = new ArrayList<>();
     private final List<String> texts = new ArrayList<>();
-    private TagIndex index = TagIndex.empty(Closure.of(List.of()));
+    private TagIndex index = TagIndex.empty(TermClosure.of(List.of()));
     private int next;
 
     @Setup
     public void fill() {
         Dbpedia dbpedia = Dbpedia.load();
         Random random = new Random(SEED);
-        Closure closure = Closure.of(
+        TermClosure closure = TermClosure.of(
                 List.of(new OntologyParser().parse(new Iri(Dbpedia.NAMESPACE), RdfFormat.TURTLE, dbpedia.document())));
         List<Tag> tags = new ArrayList<>();
         for (int i = 0; i < TAGS; i++) {

@@ -134,7 +134,7 @@ final class Operator {
                 RdfFormat.TURTLE,
                 next.taxonomy().toTurtle().getBytes(StandardCharsets.UTF_8));
         boolean done = counts.succeeds("ontologyWrites", () -> {
-            if (nodes.get().client.ontologies().put(file).superseded()) {
+            if (nodes.get().client.ontologies().withForce().put(file).superseded()) {
                 throw new NotReady("the upload was superseded", Optional.empty());
             }
         });

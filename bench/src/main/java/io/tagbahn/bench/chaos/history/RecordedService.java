@@ -50,7 +50,9 @@ public final class RecordedService {
 
         void renewed(long sentNanos) {
             // After a late heartbeat the checker no longer requires the instance, until it registers again.
-            lost |= mayHaveEnded();
+            if (mayHaveEnded()) {
+                lost = true;
+            }
             untilNanos = sentNanos + LEASE.toNanos();
         }
 

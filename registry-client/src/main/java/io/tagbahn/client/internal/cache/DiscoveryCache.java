@@ -7,8 +7,8 @@ import io.tagbahn.client.internal.transport.ClientCounters;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.LocalLimit;
 import io.tagbahn.client.internal.transport.LookupQuery;
+import io.tagbahn.client.internal.transport.NodeCall;
 import io.tagbahn.client.internal.transport.PollingContext;
-import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.RetryAfterWindows;
 import io.tagbahn.client.internal.transport.ScopedQuery;
 import io.tagbahn.concurrent.Futures;
@@ -155,7 +155,7 @@ public final class DiscoveryCache {
      * @param ping is repeated in the background until a silent registry responds again
      */
     public <A, P> CompletableFuture<A> lookup(
-            LookupQuery<A> query, RegistryCalls.NodeCall<P> ping, Supplier<CompletableFuture<A>> fetch) {
+            LookupQuery<A> query, NodeCall<P> ping, Supplier<CompletableFuture<A>> fetch) {
         if (config.entriesMax() == 0) {
             return fetch.get();
         }
@@ -383,11 +383,11 @@ public final class DiscoveryCache {
 
     @GuardedBy("this")
     private <A> Outcome<A> applyResult(Entry<A> entry, A result, long now) {
-        LookupQuery<A> query = entry.query;
         entry.failures = 0;
         entry.none = Optional.empty();
         boolean young = now - entry.goodAtNanos < config.refillTime().toNanos();
-        boolean suspect = inGracePeriod || (query.degradedReason(result) == DegradedReason.INCOMPLETE && young);
+        boolean isMarked = entry.retainer.observeMark(result, now, config.refillTime());
+        boolean suspect = inGracePeriod || (isMarked && young);
         Optional<A> merged = entry.retainer.merge(result, entry.good.filter(known -> suspect));
         if (merged.isEmpty()) {
             store(entry, result, now);

@@ -3,8 +3,8 @@ package io.tagbahn.client.internal.cache;
 
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.LocalLimit;
+import io.tagbahn.client.internal.transport.NodeCall;
 import io.tagbahn.client.internal.transport.PollingContext;
-import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unreachable;
@@ -40,20 +40,20 @@ final class OutageProbe {
     }
 
     /** Returns the outcome of a lookup, after noting whether a node responded to it. */
-    <A> CompletableFuture<A> observe(RegistryCalls.NodeCall<?> ping, CompletableFuture<A> response) {
+    <A> CompletableFuture<A> observe(NodeCall<?> ping, CompletableFuture<A> response) {
         return response.whenComplete((result, error) -> {
             silent = isSilence(error);
             probeLater(ping, 0);
         });
     }
 
-    private void probeLater(RegistryCalls.NodeCall<?> ping, int failures) {
+    private void probeLater(NodeCall<?> ping, int failures) {
         if (isSilent() && probing.compareAndSet(false, true)) {
             polling.after(polling.pauseAfter(failures), () -> probe(ping, failures));
         }
     }
 
-    private <A> void probe(RegistryCalls.NodeCall<A> ping, int failures) {
+    private <A> void probe(NodeCall<A> ping, int failures) {
         CompletionStage<A> response = polling.calls().refresh(ping);
         response.whenComplete((result, error) -> {
             if (!isSilence(error)) {

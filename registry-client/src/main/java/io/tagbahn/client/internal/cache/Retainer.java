@@ -2,10 +2,13 @@
 package io.tagbahn.client.internal.cache;
 
 import io.tagbahn.client.internal.transport.LookupQuery;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -22,6 +25,9 @@ public final class Retainer<A> {
     /** Present while instances are retained. A later absence gets its own, so an old report never applies to it. */
     private Optional<Absence> absence = Optional.empty();
 
+    /** Present during a run of incomplete results. */
+    private OptionalLong incompleteSinceNanos = OptionalLong.empty();
+
     private final class Absence {
         final AtomicReference<Set<InstanceId>> withdrawn = new AtomicReference<>(Set.of());
         final MissingHosts.Subscription subscription = missingHosts.subscribe(
@@ -31,6 +37,19 @@ public final class Retainer<A> {
     public Retainer(LookupQuery<A> query, MissingHosts missingHosts) {
         this.query = query;
         this.missingHosts = missingHosts;
+    }
+
+    /**
+     * Notes the mark of a fresh result, and returns whether that is a reason to retain what the result lacks. A mark that has lasted for a
+     * grace period explains no new absence, so that a host whose lease expires on a node without a majority is dropped as usual.
+     */
+    public boolean observeMark(A fresh, long nowNanos, Duration gracePeriod) {
+        if (query.degradedReason(fresh) != DegradedReason.INCOMPLETE) {
+            incompleteSinceNanos = OptionalLong.empty();
+            return false;
+        }
+        incompleteSinceNanos = OptionalLong.of(incompleteSinceNanos.orElse(nowNanos));
+        return absence.isPresent() || nowNanos - incompleteSinceNanos.getAsLong() < gracePeriod.toNanos();
     }
 
     /**

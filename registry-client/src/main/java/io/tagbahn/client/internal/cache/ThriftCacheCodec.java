@@ -2,10 +2,12 @@
 package io.tagbahn.client.internal.cache;
 
 import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.ServicePeers;
 import io.tagbahn.client.internal.cache.DiscoveryCache.CachedResult;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.ScopedQuery;
+import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.transport.ThriftNode;
 import io.tagbahn.client.internal.transport.ThriftSemantics;
 import io.tagbahn.model.Instance;
@@ -117,29 +119,36 @@ public final class ThriftCacheCodec {
     }
 
     private static void write(LookupQuery<?> request, CachedResult<?> cached, DataOutputStream out) throws IOException {
-        if (request instanceof ScopedQuery<?> scoped) {
-            out.writeByte(SCOPED);
-            out.writeUTF(scoped.namespace().map(Namespace::name).orElse(""));
-            out.writeBoolean(scoped.fallback());
-            write(scoped.query(), cached, out);
-        } else if (request instanceof LookupQuery.Named named) {
-            ServicePeers result = (ServicePeers) cached.result();
-            write(NAMED, new DiscoveryQuery(named.name().value()), toWire(result), out);
-        } else if (request instanceof LookupQuery.Tagged tagged) {
-            TagPeers result = (TagPeers) cached.result();
-            write(TAGGED, new TagDiscoveryQuery(tagged.tags()), toWire(result), out);
-        } else if (request instanceof LookupQuery.Semantic semantic) {
-            SemanticQuery query = ThriftSemantics.toWire(semantic.query(), semantic.near());
-            SemanticResult result =
-                    toWire((SemanticAnswer) cached.result(), semantic.query().explain());
-            write(isInferred(semantic) ? INFERRED : SEMANTIC, query, result, out);
-            if (isInferred(semantic)) {
-                out.writeUTF(semantic.inference().orElseThrow());
+        switch (request) {
+            case ScopedQuery<?> scoped -> {
+                out.writeByte(SCOPED);
+                out.writeUTF(scoped.namespace().map(Namespace::name).orElse(""));
+                out.writeBoolean(scoped.fallback());
+                write(scoped.query(), cached, out);
             }
-        } else if (request instanceof LookupQuery.Ranked ranked) {
-            write(RANKED, WireQuery.toWire(ranked.query()), WireQuery.toWire((QueryResult) cached.result()), out);
-        } else {
-            throw new IllegalArgumentException("unknown query type: " + request);
+            case LookupQuery.Named named -> {
+                ServicePeers result = (ServicePeers) cached.result();
+                write(NAMED, new DiscoveryQuery(named.name().value()), toWire(result), out);
+            }
+            case LookupQuery.Tagged tagged -> {
+                TagPeers result = (TagPeers) cached.result();
+                write(TAGGED, new TagDiscoveryQuery(tagged.tags()), toWire(result), out);
+            }
+            case LookupQuery.Semantic semantic -> {
+                SemanticQuery query = ThriftSemantics.toWire(semantic.query(), semantic.near());
+                SemanticResult result = toWire(
+                        (SemanticAnswer) cached.result(), semantic.query().explain());
+                if (semantic.query().pattern().spelling().startsWith(LookupQuery.Semantic.SELECTOR_PREFIX)) {
+                    result.setDiagnostics(List.of()).unsetTermWarnings(); // they may quote a bound value
+                }
+                write(isInferred(semantic) ? INFERRED : SEMANTIC, query, result, out);
+                if (isInferred(semantic)) {
+                    out.writeUTF(semantic.inference().orElseThrow());
+                }
+            }
+            case LookupQuery.Ranked ranked ->
+                write(RANKED, WireQuery.toWire(ranked.query()), WireQuery.toWire((QueryResult) cached.result()), out);
+            default -> throw new IllegalArgumentException("unknown query type: " + request);
         }
     }
 
@@ -174,9 +183,9 @@ public final class ThriftCacheCodec {
     private static SemanticResult toWire(SemanticAnswer result, boolean explained) {
         List<io.tagbahn.thrift.SemanticMatch> matches = result.matches().stream()
                 .map(match -> WireSemantics.toWire(
-                        new Match(match.tag(), match.degree(), match.distance(), match.explanation()),
+                        new Match(match.tag(), match.degree(), match.distance(), SavedRows.explanationWithRow(match)),
                         peers(match.instances()),
-                        explained))
+                        explained || !match.row().storable().isEmpty()))
                 .toList();
         return new SemanticResult(matches, result.ontologyVersion())
                 .setDegraded(result.degraded())
@@ -259,17 +268,17 @@ public final class ThriftCacheCodec {
     }
 
     private static CachedResult<?> read(int kind, DataInputStream in, Duration age) throws IOException {
-        switch (kind) {
+        return switch (kind) {
             case NAMED -> {
                 ServiceName name =
                         new ServiceName(part(in, new DiscoveryQuery()).getServiceName());
                 ServicePeers result = ThriftNode.fromWire(part(in, new DiscoveryResult()));
-                return new CachedResult<>(new LookupQuery.Named(name), result, age);
+                yield new CachedResult<>(new LookupQuery.Named(name), result, age);
             }
             case TAGGED -> {
                 List<String> tags = part(in, new TagDiscoveryQuery()).getServiceTags();
                 TagPeers result = WireDiscovery.fromWire(part(in, new TagDiscoveryResult()));
-                return new CachedResult<>(new LookupQuery.Tagged(tags), result, age);
+                yield new CachedResult<>(new LookupQuery.Tagged(tags), result, age);
             }
             case SEMANTIC, INFERRED -> {
                 SemanticQuery request = part(in, new SemanticQuery());
@@ -277,15 +286,16 @@ public final class ThriftCacheCodec {
                 Optional<String> inference = kind == INFERRED ? Optional.of(in.readUTF()) : Optional.empty();
                 var query = new LookupQuery.Semantic(
                         WireSemantics.fromWire(request), WireSemantics.near(request), inference);
-                return new CachedResult<>(query, result, age);
+                List<SemanticMatch> matches =
+                        result.matches().stream().map(SavedRows::restore).toList();
+                yield new CachedResult<>(query, SemanticAnswers.withMatches(result, matches), age);
             }
             case RANKED -> {
                 var query = new LookupQuery.Ranked(WireQuery.fromWire(part(in, new io.tagbahn.thrift.InstanceQuery())));
-                return new CachedResult<>(
-                        query, WireQuery.fromWire(part(in, new io.tagbahn.thrift.QueryResult())), age);
+                yield new CachedResult<>(query, WireQuery.fromWire(part(in, new io.tagbahn.thrift.QueryResult())), age);
             }
             default -> throw new IOException("unknown cache entry kind " + kind);
-        }
+        };
     }
 
     private static <T extends TBase<?, ?>> T part(DataInputStream in, T empty) throws IOException {

@@ -2,6 +2,7 @@
 package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.client.internal.transport.EntryBudget;
+import io.tagbahn.client.internal.transport.HeapShare;
 import io.tagbahn.model.CatalogDigests;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -91,6 +92,7 @@ final class CatalogEntries {
                 }
             });
             unconfirmedBytes = EntryBudget.weightOf(unconfirmed);
+            budget.recount(hashes.keySet()); // forgets the pages of an abandoned snapshot
         }
 
         /** @throws io.tagbahn.model.RegistryFault if the entries would exceed the budget after a commit */
@@ -114,7 +116,7 @@ final class CatalogEntries {
 
         /** Returns whether another snapshot has to follow the commit. */
         boolean omitsEntries() {
-            return excessBytes > EntryBudget.STEP_BYTES;
+            return excessBytes > HeapShare.STEP_BYTES;
         }
 
         /** Returns whether any page may have lacked entries. */
@@ -130,6 +132,7 @@ final class CatalogEntries {
         Change commit() {
             unconfirmed.forEach(CatalogEntries.this::remove);
             added.forEach(CatalogEntries.this::put);
+            budget.recount(hashes.keySet());
             return new Change(List.copyOf(added.keySet()), List.copyOf(unconfirmed));
         }
     }

@@ -4,10 +4,10 @@ package io.tagbahn.client.internal.inference;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.InferenceConfig;
 import io.tagbahn.client.internal.transport.EntryBudget;
-import io.tagbahn.client.internal.transport.EntryPages;
 import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.NodeAffinity;
+import io.tagbahn.client.internal.transport.NodeCall;
 import io.tagbahn.client.internal.transport.PollingContext;
-import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.model.Backoff;
 import io.tagbahn.model.CallContext;
@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -41,9 +40,6 @@ import org.slf4j.LoggerFactory;
  * The old entries stay in use until a snapshot is complete.
  *
  * <p>If the entries exceed their {@link EntryBudget}, the mirror keeps those that it has, and resumes after a pause.
- *
- * <p>Nodes before 0.6.0 send all entries instead. They also refuse the catalog after the loss of a node, and those of 0.2.0 refuse it
- * during a recovery and to limited tokens. While such a node still serves {@code serviceNames}, each read lists all entries.
  */
 public final class CatalogMirror {
 
@@ -93,11 +89,6 @@ public final class CatalogMirror {
     /** The pauses while the entries do not fit. Each attempt costs a download and a garbage collection. */
     private static final Backoff TOO_LARGE_PAUSES = new Backoff(Duration.ofSeconds(2), DENIED_PAUSE);
 
-    private static final Duration LISTING_PAUSE_MIN = Duration.ofMillis(500);
-
-    /** The pause between two full listings grows by this much per entry: five seconds for 100,000 entries. */
-    private static final Duration LISTING_PAUSE_PER_ENTRY = Duration.ofNanos(50_000);
-
     private static final Logger log = LoggerFactory.getLogger(CatalogMirror.class);
 
     /** @param accessToken decides the namespace and which entries are visible, so the position is valid only with it */
@@ -124,10 +115,9 @@ public final class CatalogMirror {
     private Optional<CatalogEntries.Replacement> loading = Optional.empty();
 
     /** The pages of one read go to one node, which has them in its cache. */
-    private RegistryCalls.NodeAffinity affinity = new RegistryCalls.NodeAffinity();
+    private NodeAffinity affinity = new NodeAffinity();
 
     private int expiries;
-    private OptionalLong deniedNanos = OptionalLong.empty();
 
     /** How often the entries did not fit since the last snapshot, and the pause after the last time. */
     private int refusals;
@@ -137,12 +127,6 @@ public final class CatalogMirror {
 
     /** Whether the listener has received a first snapshot. */
     private boolean isLoaded;
-
-    /**
-     * Whether this read may start a new snapshot if a node refuses to send changes. It may do so only once, so that it
-     * cannot loop.
-     */
-    private boolean mayRestart;
 
     private int failures;
     private long respondedNanos;
@@ -292,20 +276,15 @@ public final class CatalogMirror {
             requested = null;
         }
         long beganNanos = polling.nanos().getAsLong();
-        mayRestart = true;
         expiries = 0;
-        affinity = new RegistryCalls.NodeAffinity();
+        affinity = new NodeAffinity();
         begin(wait).whenComplete((done, error) -> finish(beganNanos, result, error));
     }
 
     private CompletionStage<Void> begin(Duration wait) {
-        if (state() == State.CLOSED) {
-            return readPages(wait);
-        }
-        if (isWithin(refusedNanos, refusalPause)) {
-            return CompletableFuture.failedFuture(failure.orElseThrow());
-        }
-        return isWithin(deniedNanos, DENIED_PAUSE) ? listAll() : readPages(wait);
+        return state() != State.CLOSED && isWithin(refusedNanos, refusalPause)
+                ? CompletableFuture.failedFuture(failure.orElseThrow())
+                : readPages(wait);
     }
 
     private void pauseAfterRefusal(RegistryException refusal) {
@@ -321,7 +300,7 @@ public final class CatalogMirror {
         Optional<RegistryException> outcome = Optional.ofNullable(error).map(Failures::of);
         if (error == null) {
             refusedNanos = OptionalLong.empty();
-            setBehind(!isIncremental()); // no changes follow a listing
+            setBehind(false);
         } else if (!outcome.equals(failure)) {
             outcome.filter(EntryBudget::isRefusal).ifPresent(this::pauseAfterRefusal);
         }
@@ -352,9 +331,7 @@ public final class CatalogMirror {
 
     private Consumer<Runnable> scheduleAfterSuccess() {
         failures = 0;
-        Duration pause = isIncremental()
-                ? polling.pauseSince(respondedNanos)
-                : LISTING_PAUSE_MIN.plus(LISTING_PAUSE_PER_ENTRY.multipliedBy(entries.size()));
+        Duration pause = polling.pauseSince(respondedNanos);
         respondedNanos = polling.nanos().getAsLong() + pause.toNanos();
         return next -> {
             polling.calls().restarts().resumePolls();
@@ -379,31 +356,16 @@ public final class CatalogMirror {
     // ------------------------------------------------------------ reading
 
     private CompletionStage<Void> readPages(Duration wait) {
-        RegistryCalls.NodeCall<Optional<Response>> call = (node, context) -> requestPage(node, wait, context);
-        CompletionStage<Optional<Response>> response = switch (state()) {
+        NodeCall<Response> call = (node, context) -> requestPage(node, wait, context);
+        CompletionStage<Response> response = switch (state()) {
             case ON_DEMAND -> polling.calls().pinnedCall(config.callTimeout(), affinity, call);
             case FOLLOWING -> polling.calls().longPoll(wait.plus(PAGE).multipliedBy(2), affinity, call);
             case CLOSED -> CompletableFuture.failedFuture(new Unreachable("the copy of the tags is closed"));
         };
-        return response.thenCompose(page -> page.isPresent() ? applyPage(page.get()) : readAfterRefusal());
+        return response.thenCompose(this::applyPage);
     }
 
-    /**
-     * Continues after a node has refused the catalog. A position depends on the nodes that supplied its snapshot, and
-     * one of them may have failed, so a new snapshot is tried first. Listing all entries is the last resort, because a
-     * listing gives no position from which to follow changes.
-     */
-    private CompletionStage<Void> readAfterRefusal() {
-        if (!mayRestart || position.isEmpty() || isWithin(deniedNanos, DENIED_PAUSE)) {
-            return listAll();
-        }
-        mayRestart = false;
-        startOver();
-        return readPages(Duration.ZERO);
-    }
-
-    /** Returns empty if the node refuses only the catalog. If it refuses listings too, the call fails over as usual. */
-    private CompletionStage<Optional<Response>> requestPage(RegistryNode node, Duration wait, CallContext context) {
+    private CompletionStage<Response> requestPage(RegistryNode node, Duration wait, CallContext context) {
         Optional<String> token = position.filter(known -> known.accessToken().equals(context.token()))
                 .map(Position::token);
         boolean resumes = token.isEmpty() && isLoaded;
@@ -416,22 +378,12 @@ public final class CatalogMirror {
         CatalogRequest request =
                 new CatalogRequest(token, true, resumes ? Optional.of(entries.digests()) : Optional.empty());
         return budget.requestPage(limit -> node.semantics().catalog(request, limit, patience, context))
-                .thenApply(content -> Optional.of(
-                        new Response(content, new Position(content.page().token(), context.token()))))
-                .exceptionallyCompose(error -> {
-                    fallBehind();
-                    RegistryException cause = Failures.of(error);
-                    if (!(cause instanceof NotReady) && !Failures.isNotAllowed(cause)) {
-                        return CompletableFuture.failedFuture(error);
+                .thenApply(content ->
+                        new Response(content, new Position(content.page().token(), context.token())))
+                .whenComplete((response, error) -> {
+                    if (error != null) {
+                        fallBehind();
                     }
-                    return node.serviceNames(Optional.empty(), OptionalInt.of(1), Optional.empty(), context)
-                            .thenApply(served -> {
-                                if (Failures.isNotAllowed(cause)) {
-                                    deniedNanos =
-                                            OptionalLong.of(polling.nanos().getAsLong());
-                                }
-                                return Optional.empty();
-                            });
                 });
     }
 
@@ -501,14 +453,6 @@ public final class CatalogMirror {
         budget.release();
     }
 
-    private CompletionStage<Void> listAll() {
-        startOver();
-        return EntryPages.fetch(polling.calls(), config, polling.nanos())
-                .thenCompose(page -> polling.calls().restarts().checked().thenApply(done -> page))
-                .thenCompose(page ->
-                        replaceBy(entries.replace(Optional.empty(), budget).add(page.names(), page.mayBeIncomplete())));
-    }
-
     /**
      * Replaces the entries with a snapshot. The mirror is marked incomplete before it loses entries, and the mark is
      * cleared only after the listener has received the complete set.
@@ -556,6 +500,6 @@ public final class CatalogMirror {
 
     public void close() {
         state.set(State.CLOSED);
-        budget.release();
+        budget.close();
     }
 }

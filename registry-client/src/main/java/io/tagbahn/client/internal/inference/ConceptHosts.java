@@ -11,6 +11,7 @@ import io.tagbahn.model.Match;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -43,6 +45,9 @@ final class ConceptHosts {
     /** @param runs the number of reasoner runs that had ended when the host left */
     private record Absence(Match match, Instance instance, long sinceNanos, long runs) {}
 
+    /** The most departed hosts that are remembered, which is as many as a caller can call again. */
+    private static final int FORMER_MAX = 1_000;
+
     private final NamespaceTags tags;
     private final DeployOrder order;
     private final NavigableMap<Match, SemanticMatch> byMatch = new TreeMap<>(Match.BEST_FIRST);
@@ -53,6 +58,12 @@ final class ConceptHosts {
 
     /** Those of the absences whose hosts the registry no longer offers. */
     private final Map<Absence, DeployOrder.Departure> departures = new HashMap<>();
+
+    /** The tag of each host that has left, oldest first. A caller may call such a host again if it has only vanished. */
+    private final Map<InstanceId, String> formerTags = new LinkedHashMap<>();
+
+    /** Those of the former hosts that are known not to match. */
+    private final Set<InstanceId> disqualified = new HashSet<>();
 
     ConceptHosts(NamespaceTags tags, DeployOrder order) {
         this.tags = tags;
@@ -65,6 +76,7 @@ final class ConceptHosts {
         for (Instance instance : instances) {
             tagCounts.merge(instance.id(), 1, Integer::sum);
             absences.remove(instance.id());
+            forget(instance.id());
         }
         for (Instance instance : before == null ? List.<Instance>of() : before.instances()) {
             if (tagCounts.computeIfPresent(instance.id(), (id, count) -> count == 1 ? null : count - 1) == null) {
@@ -75,8 +87,32 @@ final class ConceptHosts {
                                 instance,
                                 tags.client().nanos().getAsLong(),
                                 tags.runs().ended()));
+                formerTags.put(instance.id(), match.tag());
+                if (formerTags.size() > FORMER_MAX) {
+                    forget(formerTags.keySet().iterator().next());
+                }
             }
         }
+    }
+
+    private void forget(InstanceId id) {
+        formerTags.remove(id);
+        disqualified.remove(id);
+    }
+
+    /** Disqualifies the former hosts whose tags have stopped matching. */
+    void disqualify(Predicate<String> hasStoppedMatching) {
+        Map<String, Boolean> verdicts = new HashMap<>();
+        formerTags.forEach((id, tag) -> {
+            if (verdicts.computeIfAbsent(tag, hasStoppedMatching::test)) {
+                disqualified.add(id);
+            }
+        });
+    }
+
+    /** Returns a live view of the former hosts that must get no call, even if they vanish. */
+    Set<InstanceId> disqualified() {
+        return disqualified;
     }
 
     private static SemanticMatch join(Match match, List<Instance> instances) {
@@ -127,7 +163,13 @@ final class ConceptHosts {
             boolean mayWait = report.askedNanos() - absence.sinceNanos() < UNDECIDED_MAX.toNanos()
                     || tags.entries().failure().isPresent()
                     || (tags.runs().backlog().isPresent() && tags.runs().ended() - absence.runs() < UNDECIDED_RUNS_MAX);
-            return !matching.contains(id) && !(mayWait && isUndecided);
+            boolean leaves = !matching.contains(id) && !(mayWait && isUndecided);
+            // The last host may have moved to a concept that the copy has yet to fetch, so the query judges it.
+            boolean isReplaced = leaves && !isUndecided && canTakeCalls();
+            if ((isReplaced || finding == Finding.WITHDRAWN) && formerTags.containsKey(id)) {
+                disqualified.add(id);
+            }
+            return leaves;
         });
     }
 

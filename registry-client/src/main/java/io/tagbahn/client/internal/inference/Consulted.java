@@ -2,11 +2,11 @@
 package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.model.Match;
-import io.tagbahn.semantics.HostGroup;
 import io.tagbahn.semantics.HostQuery;
-import io.tagbahn.semantics.Providers;
-import io.tagbahn.semantics.SelectionReport;
-import io.tagbahn.semantics.local.PersistentMap;
+import io.tagbahn.semantics.internal.HostGroup;
+import io.tagbahn.semantics.internal.Providers;
+import io.tagbahn.semantics.internal.SelectionReport;
+import io.tagbahn.semantics.internal.local.PersistentMap;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -36,6 +36,11 @@ record Consulted(NamespaceTags source, Providers providers, int tagsMax, Persist
                 .orElse(0);
         Collections.rotate(tags, -passed);
         return tags;
+    }
+
+    /** Returns whether an IRI is a tag of the namespace, or a term of one. Thread-safe. */
+    boolean hasTerm(String iri) {
+        return source.runs().factTerms().contains(iri) || source.entries().contains(iri);
     }
 
     private Matches matches(HostQuery query) {

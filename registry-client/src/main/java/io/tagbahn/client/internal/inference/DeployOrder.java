@@ -94,7 +94,7 @@ final class DeployOrder {
 
     private CompletableFuture<Void> nextBarrier() {
         CompletableFuture<Void> next = barrier.next();
-        var unused = next.thenRun(listener);
+        var _ = next.thenRun(listener);
         return next;
     }
 

@@ -9,15 +9,18 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.model.Statement;
+import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.MatchResult;
-import io.tagbahn.semantics.Providers;
-import io.tagbahn.semantics.TagIndex;
-import io.tagbahn.semantics.rules.PredicateSet;
+import io.tagbahn.semantics.internal.MatchResult;
+import io.tagbahn.semantics.internal.Providers;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.rules.PredicateSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -45,7 +48,7 @@ final class FollowedConcept implements HostWatches.Subscriber {
     }
 
     /** The last search of the whole index. */
-    private record Search(Matches matches, Closure closure) {}
+    private record Search(Matches matches, TermClosure closure) {}
 
     private final MatchQuery query;
     private final NamespaceTags tags;
@@ -71,7 +74,7 @@ final class FollowedConcept implements HostWatches.Subscriber {
     /** Since when the tags had been behind at the last answer. New matches inherit this time, so a stale answer stays stale until their hosts arrive. */
     private OptionalLong laggedSinceNanos = OptionalLong.empty();
 
-    private @Nullable Search search;
+    private volatile @Nullable Search search;
     private boolean needsSearch;
     private @Nullable SemanticAnswer lastAnswer;
     private boolean hasChanged;
@@ -184,10 +187,36 @@ final class FollowedConcept implements HostWatches.Subscriber {
         add(matches.result());
         Set<String> matching = new HashSet<>(matches.tags());
         rows.keySet().stream().filter(tag -> !matching.contains(tag)).toList().forEach(this::remove);
+        Search last = search;
+        if (last != null && !last.closure().version().equals(index.closure().version())) {
+            hosts.disqualify(tag -> matches(tag, last.closure()) && !matches(tag, index.closure()));
+        }
         search = new Search(matches, index.closure());
         needsSearch = false;
         hasChanged = true;
         return matches;
+    }
+
+    /** Returns whether an entry matches, even if no available host has it. Thread-safe. */
+    boolean matches(String entry) {
+        Search last = search;
+        try {
+            return last != null && matches(entry, last.closure());
+        } catch (InvalidArgument e) {
+            return false; // the query's name does not resolve
+        }
+    }
+
+    /** Judges a type by its class alone, because the closure no longer has the facts of a host that has left. */
+    private boolean matches(String entry, TermClosure closure) {
+        List<Tag> alone = Matches.parse(entry).stream()
+                .map(tag -> tag instanceof Statement type
+                                && type.predicate().equals(Statement.RDF_TYPE)
+                                && type.object() instanceof Iri concept
+                        ? concept
+                        : tag)
+                .toList();
+        return TagIndex.of(closure, alone).hasMatch(query);
     }
 
     /** @param added an index of only the new entries */
@@ -265,7 +294,7 @@ final class FollowedConcept implements HostWatches.Subscriber {
     }
 
     private void settle(MissingHosts.Report report) {
-        Closure closure = tags.index().orElseThrow().closure();
+        TermClosure closure = tags.index().orElseThrow().closure();
         Set<InstanceId> matching;
         try {
             matching = SemanticAnswers.ids(
@@ -275,6 +304,11 @@ final class FollowedConcept implements HostWatches.Subscriber {
         }
         hasChanged |= hosts.settle(report, matching);
         listener.run();
+    }
+
+    /** See {@link ConceptHosts#disqualified}. */
+    Set<InstanceId> disqualified() {
+        return hosts.disqualified();
     }
 
     private void answerChanged() {

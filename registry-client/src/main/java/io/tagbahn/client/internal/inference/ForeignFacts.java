@@ -7,8 +7,8 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Statement;
-import io.tagbahn.semantics.description.Facts;
-import io.tagbahn.semantics.description.OwnedIri;
+import io.tagbahn.semantics.internal.description.Facts;
+import io.tagbahn.semantics.internal.description.OwnedIri;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -77,7 +77,8 @@ final class ForeignFacts implements HostWatches.Subscriber {
                             factsOf(step, match.tag(), catalog).map(hostsOf).toList())
                     ? step.substring(0, step.length() - Match.TAG.length()) + Match.FOREIGN_TAG
                     : step);
-            marked.add(new SemanticMatch(match.tag(), match.degree(), match.distance(), steps, match.instances()));
+            marked.add(new SemanticMatch(
+                    match.tag(), match.degree(), match.distance(), steps, match.instances(), match.row()));
         }
         return marked;
     }

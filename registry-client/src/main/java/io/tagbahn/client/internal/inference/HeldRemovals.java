@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.semantics.description.OwnedIri;
+import io.tagbahn.semantics.internal.description.OwnedIri;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -8,7 +8,7 @@ import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.internal.TagIndex;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -188,6 +188,14 @@ final class HostMove {
     /** Returns the tags under which the host counts, besides those whose watches list it. */
     Stream<String> claimedTags() {
         return tagsOf(versions);
+    }
+
+    /** Returns the tags of the newest record that has been read, or else those that the host has left. */
+    Set<String> lastTags() {
+        return Set.copyOf(
+                versions.isEmpty()
+                        ? formerTags
+                        : versions.get(versions.size() - 1).tags());
     }
 
     private Stream<String> tagsOf(List<Version> some) {

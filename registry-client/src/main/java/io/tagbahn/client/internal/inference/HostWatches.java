@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.HostBudget;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.WatchUpdate;
 import io.tagbahn.client.internal.watches.ClientContext;
@@ -13,7 +13,7 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPeers;
-import io.tagbahn.semantics.description.NamedParts;
+import io.tagbahn.semantics.internal.description.NamedParts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the instances of the tags that a {@link SemanticCopy}'s queries match in one namespace. Confined to the copy's
+ * Watches the instances of the tags that a {@code SemanticCopy}'s queries match in one namespace. Confined to the copy's
  * thread.
  *
  * <p>Each tag is watched once, however many queries match it. New tags get a watch of their own, so the other watches
@@ -71,6 +71,10 @@ final class HostWatches {
             this.spelling = spelling;
         }
 
+        List<Instance> instances() {
+            return hosts == null ? List.of() : hosts.instances();
+        }
+
         void update(Hosts latest) {
             if (!latest.equals(hosts)) {
                 hosts = latest;
@@ -95,7 +99,10 @@ final class HostWatches {
             batchTags.forEach(tag -> tag.batch = this);
             LookupQuery<?> target = new LookupQuery.Tagged(
                     batchTags.stream().map(tag -> tag.spelling).toList());
-            this.response = new LatestResponse<>(runtime, target, WatchUpdate::tags, thread, () -> onResponse(this));
+            List<List<Instance>> known =
+                    batchTags.stream().map(WatchedTag::instances).toList();
+            this.response =
+                    new LatestResponse<>(runtime, target, WatchUpdate::tags, thread, () -> onResponse(this), known);
         }
     }
 
@@ -202,7 +209,10 @@ final class HostWatches {
     private void onResponse(Batch batch) {
         thread.assertCurrent();
         RegistryException failure = batch.response.failure().orElse(null);
-        if (failure != null && Failures.isInvalidRequest(failure) && batch.members.size() > 1) {
+        if (failure != null
+                && Failures.isInvalidRequest(failure)
+                && !HostBudget.isHeapFull(failure)
+                && batch.members.size() > 1) {
             // The tags came from the registry and are valid, so the batch or its response is too large.
             List<WatchedTag> all = dissolve(batch);
             batches.add(new Batch(all.subList(0, all.size() / 2), false));
@@ -217,9 +227,8 @@ final class HostWatches {
         DegradedReason reason =
                 failure == null && peers.isPresent() ? peers.get().degradedReason() : DegradedReason.INCOMPLETE;
         for (WatchedTag tag : batch.members) {
-            List<Instance> known = tag.hosts == null ? List.of() : tag.hosts.instances();
             List<Instance> instances =
-                    peers.isPresent() ? peers.get().instances().getOrDefault(tag.spelling, List.of()) : known;
+                    peers.isPresent() ? peers.get().instances().getOrDefault(tag.spelling, List.of()) : tag.instances();
             tag.update(new Hosts(instances, reason, Optional.ofNullable(failure)));
         }
     }

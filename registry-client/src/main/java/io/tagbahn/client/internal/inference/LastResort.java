@@ -20,6 +20,11 @@ final class LastResort {
     /** How often the grace periods of the followers are checked. */
     private static final Duration RECHECK = Duration.ofMillis(500);
 
+    /** What a ranking of the vanished hosts depends on. */
+    private record Input(Set<InstanceId> hosts, long graphChanges) {
+        static final Input NONE = new Input(Set.of(), 0);
+    }
+
     private final SparqlSelector selector;
     private final LookupQuery.Semantic lookup;
     private final RegistryCopy data;
@@ -29,7 +34,7 @@ final class LastResort {
     /** The last result with hosts, which also serves until the vanished ones are ranked. */
     private Optional<Update> last = Optional.empty();
 
-    private Set<InstanceId> rankedHosts = Set.of();
+    private Input ranked = Input.NONE;
     private CompletableFuture<Optional<Update>> ranking = CompletableFuture.completedFuture(Optional.empty());
     private OptionalLong rankingSinceNanos = OptionalLong.empty();
     private boolean isInUse;
@@ -53,16 +58,21 @@ final class LastResort {
     boolean update(Update present) {
         boolean wasInUse = isInUse;
         Set<InstanceId> vanished = present.lacksHost() ? data.vanishedWithin(data.gracePeriod()) : Set.of();
+        Input input = vanished.isEmpty() ? Input.NONE : new Input(vanished, data.graphChanges());
         if (rankingSinceNanos.isPresent() && ranking.isDone()) {
             rankingSinceNanos = OptionalLong.empty();
-            last = ranking.join().or(() -> last);
+            // An empty ranking says nothing about the hosts that have vanished since it began.
+            if (!ranking.isCompletedExceptionally()
+                    && (ranking.join().isPresent() || ranked.hosts().containsAll(vanished))) {
+                last = ranking.join();
+            }
         }
-        if (rankingSinceNanos.isEmpty() && !rankedHosts.equals(vanished)) {
-            rankedHosts = vanished;
+        if (rankingSinceNanos.isEmpty() && !ranked.equals(input)) {
+            ranked = input;
             rankingSinceNanos = OptionalLong.of(polling.nanos().getAsLong());
             ranking =
                     data.selectVanished(selector, vanished.isEmpty() ? Duration.ZERO : data.gracePeriod(), () -> true);
-            var unused = ranking.thenRun(listener);
+            var _ = ranking.whenComplete((hosts, error) -> listener.run());
         }
         last = present.lacksHost() ? last.flatMap(former -> among(former, vanished)) : Optional.of(present);
         isInUse = present.lacksHost() && last.isPresent();

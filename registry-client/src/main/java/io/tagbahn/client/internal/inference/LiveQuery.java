@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.client.Ranking;
 import io.tagbahn.client.SemanticAnswer;
-import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.client.internal.hosts.Ranking;
 import io.tagbahn.client.internal.inference.QueryReports.Selected;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.Failures;
@@ -22,6 +21,7 @@ import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the result of one query of a {@link SemanticCopy} up to date.
+ * Keeps the result of one query of a {@code SemanticCopy} up to date.
  *
  * <p>Updated on the copy's thread; readable from any thread.
  */
@@ -95,7 +95,7 @@ public final class LiveQuery {
     private Set<InstanceId> rejected = Set.of();
 
     /** Whether the result has hosts from the cache file, which the state of the selectors does not know. */
-    private boolean hasSavedHosts;
+    private volatile boolean hasSavedHosts;
 
     /** Since when the previous result has been served because data is on its way. */
     private OptionalLong waitingSinceNanos = OptionalLong.empty();
@@ -155,7 +155,7 @@ public final class LiveQuery {
         usedNanos = runtime.nanos().getAsLong();
         wasRead = true;
         Lag known = lag; // read first, so that an old result never loses its marks
-        Optional<SemanticAnswer> answer = state == State.SERVING ? followed.result() : Optional.empty();
+        Optional<SemanticAnswer> answer = state == State.SERVING ? result() : Optional.empty();
         if (answer.isPresent() && answer.get().freshness().stale()) {
             runtime.calls().counters().servedStale(answer.get().freshness().age());
         }
@@ -261,12 +261,13 @@ public final class LiveQuery {
     private void fail(RegistryException failure, boolean hasNewResult) {
         failedNanos = OptionalLong.of(runtime.nanos().getAsLong());
         boolean hadResult = followed.result().isPresent();
-        state = followed.failed(failure) && followed.isStale() ? State.SERVING : State.FAILED;
-        if (!hadResult && state == State.SERVING && query instanceof SparqlSelector selector) {
+        State next = followed.failed(failure) && followed.isStale() ? State.SERVING : State.FAILED;
+        if (!hadResult && next == State.SERVING && query instanceof SparqlSelector selector) {
             hasSavedHosts = true;
             ranking = SavedRankings.load(
                     runtime, cacheKey, selector, followed.result().orElseThrow());
         }
+        state = next;
         updateLastResort();
         followers.replaceAll((follower, isCurrent) -> {
             follower.delivery()
@@ -340,7 +341,11 @@ public final class LiveQuery {
         } else {
             retained.clear();
         }
-        return retained.update(fresh, examined, isRecovering);
+        Set<InstanceId> ids = new HashSet<>(retained.update(fresh, examined, isRecovering));
+        if (hasFollowers() && !isRecovering) {
+            ids.addAll(data.disqualified(query));
+        }
+        return ids;
     }
 
     private void deliver(Follower follower) {
@@ -353,7 +358,14 @@ public final class LiveQuery {
     }
 
     private Optional<Update> update() {
-        return followed.result().map(answer -> new Update(answer, ranking, rejected));
+        return result().map(answer ->
+                new Update(answer, hasSavedHosts ? ranking.withRowsOf(answer.matches()) : ranking, rejected));
+    }
+
+    private Optional<SemanticAnswer> result() {
+        return hasSavedHosts
+                ? followed.result().map(saved -> SavedRankings.withValues(saved, query))
+                : followed.result();
     }
 
     private Optional<Update> updateFor(Follower follower) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.client.ProviderRow;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
@@ -12,13 +13,13 @@ import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPeers;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.MatchResult;
-import io.tagbahn.semantics.Providers;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.internal.MatchResult;
+import io.tagbahn.semantics.internal.Providers;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -88,7 +89,7 @@ record Matches(HostQuery query, Providers providers, MatchResult result, String 
             Map<String, List<Instance>> hosts,
             HostQuery query,
             Providers providers,
-            Closure closure,
+            TermClosure closure,
             DegradedReason reason) {
         return of(
                         TagIndex.of(closure, parse(hosts.keySet())),
@@ -111,8 +112,11 @@ record Matches(HostQuery query, Providers providers, MatchResult result, String 
                             result.admits(match, instance) && providers.admits(match.distance() - 1, instance))
                     .toList();
             if (!instances.isEmpty()) {
+                ProviderRow row = query instanceof SparqlSelector selector
+                        ? ProviderRow.of(providers.rowAt(match.distance() - 1, selector), selector)
+                        : ProviderRow.NONE;
                 matches.add(new SemanticMatch(
-                        match.tag(), match.degree(), match.distance(), match.explanation(), instances));
+                        match.tag(), match.degree(), match.distance(), match.explanation(), instances, row));
             }
         }
         return answer(SemanticAnswers.limit(matches, tagLimit(query)), catalogReason.worst(hosts.degradedReason()));
@@ -146,7 +150,7 @@ record Matches(HostQuery query, Providers providers, MatchResult result, String 
 
     /** Answers a query from the records of some hosts alone. */
     static SemanticAnswer amongRecords(
-            Collection<ListedInstance> hosts, HostQuery query, Providers providers, Closure closure) {
+            Collection<ListedInstance> hosts, HostQuery query, Providers providers, TermClosure closure) {
         Map<String, List<Instance>> byEntry = new HashMap<>();
         for (ListedInstance host : hosts) {
             entriesOf(host)

@@ -3,7 +3,6 @@ package io.tagbahn.client.internal.inference;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.SemanticAnswer;
-import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.internal.cache.HostRecords;
 import io.tagbahn.client.internal.inference.QueryQueue.Urgency;
@@ -16,12 +15,12 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.Unreachable;
-import io.tagbahn.semantics.Disputes;
-import io.tagbahn.semantics.FactGraph;
 import io.tagbahn.semantics.HostQuery;
-import io.tagbahn.semantics.Providers;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.internal.Disputes;
+import io.tagbahn.semantics.internal.FactGraph;
+import io.tagbahn.semantics.internal.Providers;
+import io.tagbahn.semantics.internal.TagIndex;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -32,7 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Answers a {@link SemanticIndex}'s queries in one namespace: it selects the matching tags and fetches their hosts. Thread-safe. */
+/** Answers a {@code SemanticIndex}'s queries in one namespace: it selects the matching tags and fetches their hosts. Thread-safe. */
 final class NamespaceIndex {
 
     /** The most queries whose last hosts are remembered. Beyond it, the least recently used query is forgotten. */

@@ -9,12 +9,12 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.TagIndex;
-import io.tagbahn.semantics.TagReasoner;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.TagReasoner;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -44,7 +44,7 @@ public final class NamespaceTags implements CatalogMirror.Listener {
         List<InstanceId> movingHosts();
 
         /** Called after entries have been added to the index or removed from it. */
-        void tagsChanged(Closure closure, List<String> added, List<String> removed);
+        void tagsChanged(TermClosure closure, List<String> added, List<String> removed);
 
         /** Called if the closure, a failure or a mark may have changed. */
         void statusChanged();
@@ -90,7 +90,7 @@ public final class NamespaceTags implements CatalogMirror.Listener {
         this.selectors = new SelectorRuns(
                 client, thread, runs, selector -> listener.ifPresent(follower -> follower.providersChanged(selector)));
         this.notifyTask = new CoalescingTask(thread, client.timer(), () -> listener.ifPresent(Listener::statusChanged));
-        this.index = TagIndex.empty(Closure.empty()).withNames(entries::contains);
+        this.index = TagIndex.empty(TermClosure.empty()).withNames(entries::contains);
         this.indexOfGraph = index;
     }
 

@@ -3,9 +3,9 @@ package io.tagbahn.client.internal.inference;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.NodeAffinity;
+import io.tagbahn.client.internal.transport.NodeCall;
 import io.tagbahn.client.internal.transport.OntologyBudget;
-import io.tagbahn.client.internal.transport.RegistryCalls;
-import io.tagbahn.client.internal.transport.RegistryCalls.NodeAffinity;
 import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.concurrent.Futures;
@@ -15,13 +15,13 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.OntologyDocument;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Ontology;
-import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.OntologyScope;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.ReasoningLimits;
+import io.tagbahn.semantics.internal.OntologyParser;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +32,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -62,8 +63,7 @@ public final class OntologyMirror implements OntologySource {
     private final Set<String> ruleTerms;
 
     /** Parses documents and waits for the reasoner. Its queue holds one task, because updates run one at a time. */
-    private final ThreadPoolExecutor compiler = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemon("tagbahn-client-ontologies"));
+    private final ExecutorService compiler;
 
     /** The last update, and the version that the registry reported before it. */
     @GuardedBy("this")
@@ -91,10 +91,19 @@ public final class OntologyMirror implements OntologySource {
 
     public OntologyMirror(ClientContext runtime, Optional<Reasoning> reasoning) {
         this.runtime = runtime;
-
+        this.compiler = runtime.workers(
+                ClientContext.Job.ONTOLOGIES,
+                new ThreadPoolExecutor(
+                        0,
+                        1,
+                        1,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(),
+                        Threads.daemon("tagbahn-client-ontologies")));
         this.reasoning = reasoning;
-        this.identity = "registry " + reasoning.map(Reasoning::fingerprint).orElse("");
-        this.ruleTerms = reasoning.map(Reasoning::ruleTerms).orElse(Set.of());
+        this.identity = "registry "
+                + reasoning.map(chosen -> chosen.setup().fingerprint()).orElse("");
+        this.ruleTerms = reasoning.map(chosen -> chosen.setup().ruleTerms()).orElse(Set.of());
     }
 
     Set<String> ruleTerms() {
@@ -244,7 +253,7 @@ public final class OntologyMirror implements OntologySource {
         return all.thenApply(done -> fetched);
     }
 
-    private <T> CompletableFuture<T> download(NodeAffinity source, RegistryCalls.NodeCall<T> call) {
+    private <T> CompletableFuture<T> download(NodeAffinity source, NodeCall<T> call) {
         return runtime.calls().pinnedCall(DOWNLOAD_TIMEOUT, source, call);
     }
 
@@ -266,14 +275,14 @@ public final class OntologyMirror implements OntologySource {
                 fetched.values().stream().map(Parsed::ontology).toList();
         budget.charge(ontologies.stream().mapToLong(Ontology::closureBytes).sum());
         scope = scopeOf(ontologies, reported);
-        String version = Closure.versionOf(ontologies, scope);
+        String version = TermClosure.versionOf(ontologies, scope);
         documents = fetched;
         confirmedNanos = runtime.nanos().getAsLong();
         if (isRetry || !documentsVersion.equals(Optional.of(version))) {
             try {
                 latest = reasoning.isPresent()
                         ? Compiled.of(ontologies, scope, reasoning.get(), budget)
-                        : Compiled.of(Closure.of(ontologies, scope));
+                        : Compiled.of(TermClosure.of(ontologies, scope));
                 retryNanos = OptionalLong.empty();
                 runtime.calls().counters().failingReasoners.remove(this);
             } catch (InvalidArgument e) {
@@ -287,7 +296,8 @@ public final class OntologyMirror implements OntologySource {
     /** Works out the registry's scope setting: the scope under which the documents hash to the reported version. */
     private OntologyScope scopeOf(List<Ontology> ontologies, String reported) {
         return Stream.of(OntologyScope.values())
-                .filter(candidate -> Closure.versionOf(ontologies, candidate).equals(reported))
+                .filter(candidate ->
+                        TermClosure.versionOf(ontologies, candidate).equals(reported))
                 .findFirst()
                 .orElse(scope);
     }
@@ -304,7 +314,7 @@ public final class OntologyMirror implements OntologySource {
                     delegates ? ", so the registry runs the queries" : "",
                     failure.getMessage());
         }
-        retryNanos = failure.field().equals(ReasoningLimits.TIME)
+        retryNanos = failure.field().equals(ReasoningLimits.TIME) || (isTooLarge && !delegates)
                 ? OptionalLong.of(runtime.nanos().getAsLong() + REASONING_RETRY.toNanos())
                 : OptionalLong.empty();
         if (!delegates) {

@@ -5,15 +5,15 @@ import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.TagPattern;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.MemoryBudget;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyScope;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.TagReasoner;
+import io.tagbahn.semantics.internal.MemoryBudget;
+import io.tagbahn.semantics.internal.TagReasoner;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +30,7 @@ public interface OntologySource {
      * @param reasoner present if a reasoner reads the tags; the closure then lacks its conclusions, which differ by namespace
      */
     record Compiled(
-            Optional<Closure> closure,
+            Optional<TermClosure> closure,
             Optional<InvalidArgument> failure,
             Optional<String> delegatedVersion,
             Optional<TagReasoner> reasoner) {
@@ -39,7 +39,7 @@ public interface OntologySource {
         static final Compiled NONE =
                 new Compiled(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
-        static Compiled of(Closure closure) {
+        static Compiled of(TermClosure closure) {
             return new Compiled(Optional.of(closure), Optional.empty(), Optional.empty(), Optional.empty());
         }
 
@@ -47,9 +47,9 @@ public interface OntologySource {
         static Compiled of(
                 Collection<Ontology> ontologies, OntologyScope scope, Reasoning reasoning, MemoryBudget budget) {
             if (!reasoning.readsTags()) {
-                return of(reasoning.compile(ontologies, scope, budget));
+                return of(reasoning.setup().compile(ontologies, scope, budget));
             }
-            TagReasoner reasoner = new TagReasoner(reasoning, ontologies, scope);
+            TagReasoner reasoner = new TagReasoner(reasoning.setup(), ontologies, scope);
             return new Compiled(
                     Optional.of(reasoner.stated()), Optional.empty(), Optional.empty(), Optional.of(reasoner));
         }
@@ -72,7 +72,7 @@ public interface OntologySource {
         }
 
         /** @throws InvalidArgument if every version so far has failed */
-        public Closure require() {
+        public TermClosure require() {
             return closure.orElseThrow(failure::orElseThrow);
         }
 
@@ -94,14 +94,15 @@ public interface OntologySource {
     /** Ontologies that never change. */
     record Fixed(Compiled latest, String identity) implements OntologySource {
 
-        public Fixed(Closure closure) {
+        public Fixed(TermClosure closure) {
             this(Compiled.of(closure), closure.version());
         }
 
         public Fixed(Collection<Ontology> ontologies, Reasoning reasoning) {
             this(
                     Compiled.of(ontologies, OntologyScope.EVERYTHING, reasoning, MemoryBudget.UNLIMITED),
-                    Closure.versionOf(ontologies, OntologyScope.EVERYTHING) + " " + reasoning.fingerprint());
+                    TermClosure.versionOf(ontologies, OntologyScope.EVERYTHING) + " "
+                            + reasoning.setup().fingerprint());
         }
 
         @Override
@@ -141,7 +142,8 @@ public interface OntologySource {
     default LookupQuery.Semantic cacheKey(HostQuery query) {
         // The cache and its file know only patterns, so an IRI stands for a selector.
         MatchQuery pattern = query instanceof SparqlSelector selector
-                ? MatchQuery.of(new TagPattern.Concept(new Iri("urn:tagbahn:selector:" + selector.fingerprint())))
+                ? MatchQuery.of(new TagPattern.Concept(
+                                new Iri(LookupQuery.Semantic.SELECTOR_PREFIX + selector.fingerprint())))
                         .limitedTo(MatchQuery.LIMIT_MAX)
                 : (MatchQuery) query;
         return new LookupQuery.Semantic(pattern, Optional.empty(), Optional.of(identity()));
@@ -163,6 +165,12 @@ public interface OntologySource {
                     "a SPARQL selector needs a reasoner that reads the tags;"
                             + " create the index or the copy with one, such as Reasoning.rdfs().withTags()");
         }
+    }
+
+    /** Returns whether these are the registry's ontologies, and have a term. */
+    default boolean registryMentions(String term) {
+        return this instanceof OntologyMirror
+                && latest().closure().filter(closure -> closure.mentions(term)).isPresent();
     }
 
     /** Returns whether a reasoner reads the tags as facts. */

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.client.Ranking;
+import io.tagbahn.client.ProviderRow;
 import io.tagbahn.client.SemanticMatch;
+import io.tagbahn.client.internal.hosts.Ranking;
 import io.tagbahn.model.Availability;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.semantics.HostQuery;
-import io.tagbahn.semantics.Providers;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.TagIndex;
-import io.tagbahn.semantics.description.OwnedIri;
+import io.tagbahn.semantics.internal.Providers;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.description.OwnedIri;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -171,9 +172,10 @@ record ProviderRanking(List<Place> selected, List<Place> standIns, List<Place> b
             match.instances().stream()
                     .collect(Collectors.groupingBy(host -> host.serviceName().value() + " " + version.provider()))
                     .forEach((provider, hosts) -> matches.computeIfAbsent(provider, first -> new ArrayList<>())
-                            .add(new SemanticMatch(match.tag(), match.degree(), match.distance(), List.of(), hosts)));
+                            .add(new SemanticMatch(
+                                    match.tag(), match.degree(), match.distance(), List.of(), hosts, match.row())));
         }
-        return matches;
+        return Collections.unmodifiableMap(matches);
     }
 
     private static Availability availabilityOf(List<SemanticMatch> matches) {
@@ -189,7 +191,8 @@ record ProviderRanking(List<Place> selected, List<Place> standIns, List<Place> b
         List<SemanticMatch> matches = new ArrayList<>();
         for (int position = 0; position < selected.size(); position++) {
             for (SemanticMatch match : selected.get(position).matches()) {
-                matches.add(new SemanticMatch(match.tag(), match.degree(), position, List.of(), match.instances()));
+                matches.add(new SemanticMatch(
+                        match.tag(), match.degree(), position, List.of(), match.instances(), match.row()));
             }
         }
         return matches;
@@ -213,9 +216,10 @@ record ProviderRanking(List<Place> selected, List<Place> standIns, List<Place> b
     /** Returns what the ranking means for calls. Each host keeps only its best place. */
     Ranking forCalls(SparqlSelector selector) {
         if (!hasLimit(selector)) {
-            return Ranking.NONE;
+            return Ranking.NONE.withRowsOf(selectedMatches());
         }
         Map<InstanceId, String> providers = new HashMap<>();
+        Map<InstanceId, ProviderRow> rows = new HashMap<>();
         List<List<Instance>> hostsByTier = new ArrayList<>();
         for (List<Place> tier : tiers(selector)) {
             List<Instance> hosts = new ArrayList<>();
@@ -223,12 +227,13 @@ record ProviderRanking(List<Place> selected, List<Place> standIns, List<Place> b
                     .forEach(match -> match.instances().forEach(host -> {
                         if (providers.putIfAbsent(host.id(), place.provider()) == null) {
                             hosts.add(host);
+                            rows.put(host.id(), match.row());
                         }
                     })));
             hostsByTier.add(hosts);
         }
         hostsByTier.remove(0);
         hostsByTier.removeIf(List::isEmpty);
-        return new Ranking(selector.limit(), providers, hostsByTier);
+        return new Ranking(selector.limit(), providers, hostsByTier, rows);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.client.ProviderRow;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
@@ -10,8 +11,8 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.semantics.Providers;
 import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.semantics.internal.Providers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -79,6 +80,7 @@ final class ProviderScan {
         ProviderTags.Selected selected = tags.of(providers.iris().get(position));
         int rank = providers.ranks().get(position);
         boolean isGroup = providers.groups().containsKey(position);
+        ProviderRow row = ProviderRow.of(providers.rowAt(position, selector), selector);
         List<SemanticMatch> found = new ArrayList<>(2);
         for (Match match : selected.tags().matches()) {
             // Each group of a provider's hosts has the same tags.
@@ -92,7 +94,7 @@ final class ProviderScan {
                         .toList();
             }
             if (!hosts.isEmpty()) {
-                found.add(new SemanticMatch(match.tag(), match.degree(), versions.size(), List.of(), hosts));
+                found.add(new SemanticMatch(match.tag(), match.degree(), versions.size(), List.of(), hosts, row));
             }
         }
         if (!found.isEmpty()) {

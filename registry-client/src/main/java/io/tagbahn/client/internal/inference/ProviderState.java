@@ -4,7 +4,7 @@ package io.tagbahn.client.internal.inference;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.local.PersistentMap;
+import io.tagbahn.semantics.internal.local.PersistentMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;

@@ -5,7 +5,7 @@ import io.tagbahn.client.internal.inference.ProviderState.Hosts;
 import io.tagbahn.client.internal.inference.ProviderState.Status;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.semantics.local.PersistentMap;
+import io.tagbahn.semantics.internal.local.PersistentMap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

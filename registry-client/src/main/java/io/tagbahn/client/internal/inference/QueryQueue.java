@@ -5,7 +5,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.Unreachable;
-import io.tagbahn.semantics.FactGraph;
+import io.tagbahn.semantics.internal.FactGraph;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  * for runs before those that only refresh a result. The newest of those runs first, because under overload the oldest calls are about to
  * run out of time. Thread-safe.
  */
-final class QueryQueue {
+public final class QueryQueue {
 
     private static final int RUNNING_MAX = 32;
 
@@ -35,10 +35,12 @@ final class QueryQueue {
     static final int RUNNING_PER_TEXT_MAX = 4;
 
     /** Ordered by priority. */
-    enum Urgency {
+    public enum Urgency {
         AWAITED(1),
         /** Leaves half of the threads free. */
-        REFRESH(2);
+        REFRESH(2),
+        /** A call waits, but its values may be part of a flood. */
+        UNPROVEN(2);
 
         private final int divisor;
 
@@ -96,7 +98,7 @@ final class QueryQueue {
             } else {
                 queue.addLast(start);
             }
-            var unused = result.whenComplete((value, error) -> {
+            var _ = result.whenComplete((value, error) -> {
                 synchronized (this) {
                     queue.removeLastOccurrence(start);
                 }

@@ -32,7 +32,7 @@ final class ReadBarrier {
                         hasLastBegun = true;
                         check(round, tags.client().nanos().getAsLong(), 0);
                     });
-            var unused = last.thenRun(begin::request);
+            var _ = last.thenRun(begin::request);
             last = round;
         }
         return last;

@@ -9,15 +9,15 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.semantics.Disputes;
-import io.tagbahn.semantics.FactGraph;
-import io.tagbahn.semantics.IncrementalReasoner;
 import io.tagbahn.semantics.ReasoningLimits;
-import io.tagbahn.semantics.TagIndex;
-import io.tagbahn.semantics.TagReasoner;
-import io.tagbahn.semantics.description.FactCounts;
-import io.tagbahn.semantics.local.PersistentMap;
-import io.tagbahn.semantics.rules.PredicateSet;
+import io.tagbahn.semantics.internal.Disputes;
+import io.tagbahn.semantics.internal.FactGraph;
+import io.tagbahn.semantics.internal.IncrementalReasoner;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.TagReasoner;
+import io.tagbahn.semantics.internal.description.FactCounts;
+import io.tagbahn.semantics.internal.local.PersistentMap;
+import io.tagbahn.semantics.internal.rules.PredicateSet;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.Collections;
@@ -448,7 +448,7 @@ final class ReasonerRuns {
         }
         client.calls().counters().failingReasoners.add(this);
         failure = Optional.of(reason);
-        if (reason.field().equals(ReasoningLimits.TIME)) {
+        if (reason.field().equals(ReasoningLimits.TIME) || OntologyBudget.isRefusal(reason)) {
             long number = ended;
             client.polling().after(OntologyMirror.REASONING_RETRY, () -> {
                 runToRepeat = number;

@@ -142,7 +142,9 @@ public final class RecentValues {
                 .values();
         CompletableFuture<Void> steps = CompletableFuture.completedFuture(null);
         for (List<Use> values : byQuery) {
-            if (atMillis.isPresent() && values.size() > 1) {
+            if (atMillis.isPresent()
+                    && (values.size() > 1
+                            || reports.hasHiddenValuesOf(values.get(0).selector()))) {
                 Use last = values.get(0);
                 steps = steps.thenCompose(
                         before -> reports.cutOff(last.selector(), atMillis.getAsLong(), idleTime(last)));

@@ -2,7 +2,6 @@
 package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.client.SemanticAnswer;
-import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.LookupQuery;
@@ -13,11 +12,11 @@ import io.tagbahn.model.Criticality;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.Providers;
 import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.semantics.internal.Providers;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** Runs the lookups of a {@link SemanticIndex}, in the client's namespace and then in its fallbacks. Thread-safe. */
+/** Runs the lookups of a {@code SemanticIndex}, in the client's namespace and then in its fallbacks. Thread-safe. */
 public final class RegistryIndex {
 
     private final ClientContext runtime;
@@ -64,7 +63,7 @@ public final class RegistryIndex {
         return cache.lookup(key, RegistryNode::status, () -> infer(query, lag).thenApply(Inferred::answer))
                 .thenApply(answer -> {
                     runtime.save(key, answer, answer.freshness().age());
-                    return lag.mark(answer, Optional.empty(), runtime);
+                    return lag.mark(SavedRankings.withValues(answer, query), Optional.empty(), runtime);
                 });
     }
 
@@ -115,7 +114,7 @@ public final class RegistryIndex {
             if (known.isDelegated() && query instanceof MatchQuery match) {
                 return askRegistry(match, deadline);
             }
-            Closure closure = known.require();
+            TermClosure closure = known.require();
             known.failure().ifPresent(lag::reasoningFailed);
             return own.answer(query, tagsRead.orElseGet(entries::refresh), deadline, lag)
                     .thenCompose(found -> orFallback(found, query, closure, deadline, lag))
@@ -127,7 +126,7 @@ public final class RegistryIndex {
     }
 
     private CompletableFuture<Inferred> orFallback(
-            Inferred found, HostQuery query, Closure closure, QueryDeadline deadline, Lag lag) {
+            Inferred found, HostQuery query, TermClosure closure, QueryDeadline deadline, Lag lag) {
         if (!Fallbacks.continues(found) || !runtime.config().fallback()) {
             return CompletableFuture.completedFuture(found);
         }

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.client.SemanticMatch;
+import io.tagbahn.model.Instance;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +14,7 @@ import java.util.function.Predicate;
 
 /**
  * Finds the reports that add nothing to the record of callers. Beyond the first values of a query, the registry keeps only one row
- * for each selection and one for each set of the ontologies' terms, and sending a report costs more than running the query. Thread-safe.
+ * for each selection and one for each of the ontologies' terms, and sending a report costs more than running the query. Thread-safe.
  */
 final class RepeatedSelections {
 
@@ -31,7 +34,7 @@ final class RepeatedSelections {
     private record Selection(String text, boolean hasTies, int matchesHash, List<Integer> candidateHashes)
             implements Key {}
 
-    private record Terms(String text, boolean hasTies, List<String> iris) implements Key {}
+    private record Term(String text, boolean hasTies, String iri) implements Key {}
 
     private final Predicate<String> isProtected;
     private final Map<String, Integer> valuesByText = new HashMap<>();
@@ -60,23 +63,36 @@ final class RepeatedSelections {
         Key selection = new Selection(
                 selector.text(),
                 selector.hasTies(),
-                selected.matches().hashCode(),
+                hashOf(selected.matches()),
                 selected.lag().consulted().stream()
-                        .map(found -> Objects.hash(found.providers(), found.judged()))
+                        .map(found -> Objects.hash(found.providers().selectionHash(), found.judged()))
                         .toList());
-        Key terms = new Terms(
-                selector.text(),
-                selector.hasTies(),
-                selector.terms().stream().filter(isProtected).toList());
-        if (isRecent(selection, nowNanos) && isRecent(terms, nowNanos)) {
+        List<Key> keys = new ArrayList<>(List.of(selection));
+        selector.terms().stream()
+                .filter(isProtected)
+                .forEach(iri -> keys.add(new Term(selector.text(), selector.hasTies(), iri)));
+        if (keys.stream().allMatch(key -> isRecent(key, nowNanos))) {
             return true;
         }
         if (sent.size() >= ENTRIES_MAX) {
             sent.clear();
         }
-        sent.put(selection, nowNanos);
-        sent.put(terms, nowNanos);
+        keys.forEach(key -> sent.put(key, nowNanos));
         return false;
+    }
+
+    /** Leaves out what a report does not have, such as the rows. */
+    private static int hashOf(List<SemanticMatch> matches) {
+        int hash = 0;
+        for (SemanticMatch match : matches) {
+            hash = 31 * (31 * hash + match.tag().hashCode()) + match.distance();
+            for (Instance host : match.instances()) {
+                hash = 31 * (31 * hash + host.id().hashCode())
+                        + host.serviceName().hashCode()
+                        + (host.canTakeCalls() ? 1 : 0);
+            }
+        }
+        return hash;
     }
 
     private boolean isRecent(Key key, long nowNanos) {

@@ -7,26 +7,36 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.SelectionReport;
-import io.tagbahn.semantics.SelectionReport.Question;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.description.Facts;
-import io.tagbahn.semantics.description.JudgedDescriptions;
-import io.tagbahn.semantics.local.JudgedCounts;
+import io.tagbahn.semantics.internal.SelectionReport;
+import io.tagbahn.semantics.internal.SelectionReport.Question;
+import io.tagbahn.semantics.internal.description.Facts;
+import io.tagbahn.semantics.internal.description.JudgedDescriptions;
+import io.tagbahn.semantics.internal.local.JudgedCounts;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Turns the answers of one reasoning into reports. Used by one thread at a time. */
+/**
+ * Turns the answers of one reasoning into reports. A report has a bound value only if it is an IRI that the registry already has.
+ * Used by one thread at a time.
+ */
 final class ReportWriter {
 
     private static final Pattern SPACE = Pattern.compile("[\\s\\p{Cc}]+");
+
+    /** Beyond this number of IRIs or queries, all are forgotten. */
+    private static final int REMEMBERED_MAX = 10_000;
 
     /** @param services some of those that get the calls */
     record Content(SelectionReport report, List<ServiceName> services) {
@@ -40,8 +50,16 @@ final class ReportWriter {
     // All questions share the filter until the reasoner runs again.
     private final JudgedCounts judged = new JudgedCounts();
 
-    ReportWriter(OntologySource ontologies) {
+    /** A value keeps its row when the last tag that has it goes, because its caller is then unmet. */
+    private final Set<String> reportedIris = new HashSet<>();
+
+    private final Set<String> textsWithHiddenValues = ConcurrentHashMap.newKeySet();
+
+    private final Supplier<String> secret;
+
+    ReportWriter(OntologySource ontologies, Supplier<String> secret) {
         this.ontologies = ontologies;
+        this.secret = secret;
     }
 
     Content write(HostQuery asked, QueryReports.Selected selected) {
@@ -72,43 +90,82 @@ final class ReportWriter {
                 .distinct()
                 .limit(SelectionReport.SERVICES_MAX)
                 .toList();
+        Predicate<String> isShown = iri -> mayReport(iri, consulted);
         return new Content(
-                new SelectionReport(question(query), SelectionReport.cut(entries), terms(query), judged(consulted)),
+                new SelectionReport(
+                        question(query, isShown),
+                        SelectionReport.cut(entries),
+                        terms(query, isShown),
+                        judged(consulted)),
                 services);
+    }
+
+    private boolean mayReport(String iri, List<Consulted> consulted) {
+        // The text of a report is cut down to names on arrival.
+        if (!SparqlSelector.isName("<" + iri + ">")) {
+            return false;
+        }
+        if (!reportedIris.contains(iri)
+                && (ontologies.registryMentions(iri) || consulted.stream().anyMatch(found -> found.hasTerm(iri)))) {
+            remember(reportedIris, iri);
+        }
+        return reportedIris.contains(iri);
+    }
+
+    private static void remember(Set<String> remembered, String entry) {
+        if (remembered.size() >= REMEMBERED_MAX) {
+            remembered.clear();
+        }
+        remembered.add(entry);
+    }
+
+    /** Returns whether a report of the selector's query has hidden a value. Thread-safe. */
+    boolean hasHiddenValuesOf(SparqlSelector selector) {
+        return textsWithHiddenValues.contains(selector.text());
     }
 
     /** Returns the report that outdates the earlier reports of all values of a selector. */
     SelectionReport cutoff(SparqlSelector selector) {
-        Question asked = question(selector);
-        Question cutoff = new Question(
-                asked.id(), SelectionReport.digest(Question.CUTOFF), asked.text(), Question.CUTOFF, Optional.empty());
+        Question cutoff = question(selector, Question.CUTOFF, Question.CUTOFF);
         return new SelectionReport(cutoff, List.of(), List.of(), JudgedDescriptions.NOT_READ);
     }
 
-    private Question question(HostQuery query) {
+    private Question question(HostQuery query, Predicate<String> isShown) {
         if (query instanceof SparqlSelector selector) {
-            String values = selector.values().entrySet().stream()
+            Map<String, String> shown = selector.values(isShown);
+            String values = shown.entrySet().stream()
                     .map(value -> "--bind " + value.getKey() + "=" + value.getValue())
                     .collect(Collectors.joining(" "));
-            String ties = selector.hasTies() ? " --with-ties" : "";
-            return question(selector.text() + ties, "--sparql " + selector.name() + ties, values, Optional.empty());
+            if (!shown.containsValue(SparqlSelector.HIDDEN)) {
+                return question(selector, values, values);
+            }
+            remember(textsWithHiddenValues, selector.text());
+            // The next run of a job must replace this report. To test a guess, one needs the token and the query's
+            // text.
+            return question(selector, values, secret.get() + selector.fingerprint());
         }
         MatchQuery match = (MatchQuery) query;
         String pattern = match.pattern().spelling();
-        return question(
-                pattern + " " + match.mode() + " " + match.subjects(),
-                pattern,
+        return new Question(
+                idOf(pattern + " " + match.mode() + " " + match.subjects()),
+                SelectionReport.digest(""),
+                line(pattern),
                 "",
                 ontologies instanceof OntologyMirror ? Optional.of(match) : Optional.empty());
     }
 
-    private Question question(String source, String text, String values, Optional<MatchQuery> concept) {
+    private Question question(SparqlSelector selector, String values, String identity) {
+        String ties = selector.hasTies() ? " --with-ties" : "";
         return new Question(
-                SelectionReport.digest(ontologies.identity() + " " + source),
-                SelectionReport.digest(values),
-                line(text),
+                idOf(selector.text() + ties),
+                SelectionReport.digest(identity),
+                line("--sparql " + selector.name() + ties),
                 line(values),
-                concept);
+                Optional.empty());
+    }
+
+    private long idOf(String source) {
+        return SelectionReport.digest(ontologies.identity() + " " + source);
     }
 
     private static String line(String text) {
@@ -118,13 +175,18 @@ final class ReportWriter {
                 : line.substring(0, line.offsetByCodePoints(SelectionReport.TEXT_CHARS_MAX, -1)) + "…";
     }
 
-    private List<String> terms(HostQuery query) {
+    private List<String> terms(HostQuery query, Predicate<String> isShown) {
         if (!(ontologies instanceof OntologyMirror mirror)) {
             return List.of(); // no upload reaches this reasoning
         }
         Set<String> terms = new TreeSet<>(mirror.ruleTerms());
         if (query instanceof SparqlSelector selector) {
-            selector.terms().stream().filter(term -> !Facts.isSchemaTerm(term)).forEach(terms::add);
+            selector.terms().stream()
+                    .filter(term -> !Facts.isSchemaTerm(term))
+                    .filter(term -> selector.variablesBoundTo(term).isEmpty()
+                            || isShown.test(term)
+                            || mirror.registryMentions(term))
+                    .forEach(terms::add);
         }
         List<String> listed = SelectionReport.cut(List.copyOf(terms));
         return listed.size() < terms.size() ? SelectionReport.ALL_TERMS : listed;

@@ -10,7 +10,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.semantics.HostQuery;
-import io.tagbahn.semantics.Providers;
+import io.tagbahn.semantics.internal.Providers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -100,7 +100,7 @@ final class RetainedHosts {
                 .filter(host -> isRejected(host, tags))
                 .toList();
         if (!unmatched.isEmpty()) {
-            var unused = tags.refreshOntologies()
+            var _ = tags.refreshOntologies()
                     .thenRunAsync(
                             () -> unmatched.stream()
                                     .filter(host -> isRejected(host, tags))

@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.client.Ranking;
+import io.tagbahn.client.ProviderRow;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticMatch;
+import io.tagbahn.client.internal.hosts.Ranking;
 import io.tagbahn.client.internal.inference.ProviderRanking.Place;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +44,12 @@ final class SavedRankings {
             for (Place place : tiers.get(tier)) {
                 for (SemanticMatch match : place.matches()) {
                     matches.add(new SemanticMatch(
-                            match.tag(), match.degree(), tier, List.of(place.provider()), match.instances()));
+                            match.tag(),
+                            match.degree(),
+                            tier,
+                            List.of(place.provider()),
+                            match.instances(),
+                            match.row()));
                 }
             }
         }
@@ -55,9 +62,10 @@ final class SavedRankings {
         Set<InstanceId> placed = SemanticAnswers.ids(selected);
         Map<InstanceId, String> providers = new HashMap<>();
         Map<Integer, List<Instance>> backups = new TreeMap<>();
-        for (SemanticMatch match : client.cached(keyBeside(key))
-                .map(saved -> saved.result().matches())
-                .orElse(List.of())) {
+        List<SemanticMatch> matches = client.cached(keyBeside(key))
+                .map(saved -> withValues(saved.result(), selector).matches())
+                .orElse(List.of());
+        for (SemanticMatch match : matches) {
             for (Instance host : match.instances()) {
                 providers.putIfAbsent(host.id(), match.explanation().get(0));
                 if (match.distance() > 0 && placed.add(host.id())) {
@@ -66,6 +74,26 @@ final class SavedRankings {
                 }
             }
         }
-        return new Ranking(selector.limit(), providers, List.copyOf(backups.values()));
+        return new Ranking(selector.limit(), providers, List.copyOf(backups.values()))
+                .withRowsOf(withValues(selected, selector).matches())
+                .withRowsOf(matches);
+    }
+
+    /** Puts a selector's own values, which the file never has, into the rows of an answer that may come from there. */
+    static SemanticAnswer withValues(SemanticAnswer answer, HostQuery query) {
+        if (!(query instanceof SparqlSelector selector)) {
+            return answer;
+        }
+        return SemanticAnswers.withMatches(
+                answer,
+                answer.matches().stream()
+                        .map(match -> new SemanticMatch(
+                                match.tag(),
+                                match.degree(),
+                                match.distance(),
+                                match.explanation(),
+                                match.instances(),
+                                ProviderRow.of(match.row()::terms, selector)))
+                        .toList());
     }
 }

@@ -8,12 +8,12 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Statement;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.HostQuery;
-import io.tagbahn.semantics.ProviderFacts;
-import io.tagbahn.semantics.Providers;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.rules.PredicateSet;
+import io.tagbahn.semantics.internal.ProviderFacts;
+import io.tagbahn.semantics.internal.Providers;
+import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.rules.PredicateSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -39,7 +39,7 @@ record SelectionExplanation(
 
     /** Returns a sentence about each host. The facts follow once for all hosts that have the same tags. */
     List<String> of(List<ListedInstance> hosts) {
-        Closure closure = tags.index().orElseThrow().closure();
+        TermClosure closure = tags.index().orElseThrow().closure();
         Set<InstanceId> matching = SemanticAnswers.ids(Matches.amongRecords(hosts, query, providers, closure));
         PredicateSet queried =
                 tags.runs().graph().map(ReasonerRuns.Graph::queried).orElse(PredicateSet.ALL);

@@ -7,13 +7,13 @@ import io.tagbahn.client.internal.transport.OntologyBudget;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.semantics.FactGraph;
 import io.tagbahn.semantics.HostQuery;
-import io.tagbahn.semantics.Providers;
 import io.tagbahn.semantics.ReasoningLimits;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.rules.PredicateSet;
-import io.tagbahn.semantics.sparql.Budget;
+import io.tagbahn.semantics.internal.FactGraph;
+import io.tagbahn.semantics.internal.Providers;
+import io.tagbahn.semantics.internal.rules.PredicateSet;
+import io.tagbahn.semantics.internal.sparql.Budget;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.Collections;
@@ -63,7 +63,7 @@ final class SelectorRuns {
     /** Least recently used first. */
     private final Map<SparqlSelector, Result> results = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** The size of the largest result so far, by which the memory of all is estimated. */
+    /** The number of values in the largest result so far, by which the memory of all is estimated. */
     private int largestResult = 1;
 
     /** @param listener called with a selector whose result should be read again */
@@ -128,14 +128,14 @@ final class SelectorRuns {
                     reasoner.factTerms(),
                     () -> storeLater(selector, graph));
         } catch (RuntimeException | StackOverflowError e) {
-            throw asInvalidQuery(e);
+            throw asInvalidQuery(selector, e);
         }
     }
 
     /** No call waits for this. If it fails, the query goes on running for each value. */
     private void storeLater(SparqlSelector selector, FactGraph graph) {
         long askedNanos = client.nanos().getAsLong();
-        var unused = queue.submit(STORING, Urgency.REFRESH, () -> {
+        var _ = queue.submit(STORING, Urgency.REFRESH, () -> {
             graph.store(selector, budget(selector, askedNanos, graph.limits()), OntologyBudget.REASONER_BYTES_MAX);
             return selector;
         });
@@ -150,15 +150,22 @@ final class SelectorRuns {
                 () -> new InvalidArgument(ReasoningLimits.TIME, "filtering the stored rows takes too long"));
         try {
             return queue.isClosed() ? Optional.empty() : graph.filterStoredRows(selector, budget, reasoner.factTerms());
-        } catch (InvalidArgument e) {
-            return Optional.empty();
+        } catch (RuntimeException e) {
+            return Optional.empty(); // the whole query then runs, and reports the failure
         }
     }
 
-    private static InvalidArgument asInvalidQuery(Throwable cause) {
-        return cause instanceof InvalidArgument invalid
-                ? invalid
-                : new InvalidArgument("query", "Jena failed: " + Causes.describe(cause));
+    /** Jena's messages quote their input, so they are left out if that may be a bound value. */
+    private static InvalidArgument asInvalidQuery(SparqlSelector selector, Throwable cause) {
+        if (cause instanceof InvalidArgument invalid) {
+            return invalid;
+        }
+        return new InvalidArgument(
+                "query",
+                selector.values().isEmpty()
+                        ? "Jena failed: " + Causes.describe(cause)
+                        : "Jena failed with " + cause.getClass().getSimpleName()
+                                + "; check the bound values, such as a pattern for REGEX");
     }
 
     /**
@@ -339,7 +346,10 @@ final class SelectorRuns {
                 providers = Optional.of(found);
                 providersRun = run;
                 failure = Optional.empty();
-                largestResult = Math.max(largestResult, found.iris().size());
+                largestResult = Math.max(
+                        largestResult,
+                        found.iris().size()
+                                + found.columns().stream().mapToInt(List::size).sum());
             } else if (error != null && !queue.isClosed()) {
                 fail(Futures.cause(error), cost);
             }
@@ -354,7 +364,7 @@ final class SelectorRuns {
 
         /** A failing query pauses before it reads the next change. It is also repeated later, because the machine may have been busy. */
         private void fail(Throwable cause, RunCost cost) {
-            InvalidArgument reason = asInvalidQuery(cause);
+            InvalidArgument reason = asInvalidQuery(selector, cause);
             setFailure(reason);
             long nowNanos = client.nanos().getAsLong();
             cost.chargeTo(pace);

@@ -7,10 +7,10 @@ import io.tagbahn.client.internal.inference.ProviderState.Status;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Match;
-import io.tagbahn.semantics.Disputes;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.TagIndex;
-import io.tagbahn.semantics.local.PersistentMap;
+import io.tagbahn.semantics.internal.Disputes;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.local.PersistentMap;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -337,7 +337,7 @@ final class StatePublisher {
                 tags.entries().degradedReason().worst(stage.reasonOfDisputes()),
                 lag);
         state = Optional.of(after);
-        vanished.dropReturned(after, changes);
+        vanished.update(after, changes);
         return before.filter(known -> known.tags().equals(after.tags())
                         && known.graph().equals(after.graph())
                         && known.queries().equals(ready)

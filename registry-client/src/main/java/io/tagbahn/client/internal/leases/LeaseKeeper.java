@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.leases;
 
-import io.tagbahn.client.Registration;
-import io.tagbahn.client.RegistrationListener;
 import io.tagbahn.client.RegistrationState;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.internal.transport.Callbacks;
@@ -20,11 +18,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +41,6 @@ public final class LeaseKeeper {
     private final Timing timing;
     private final Callbacks callbacks;
     private final Generations generations;
-    private final BiFunction<LeaseKeeper, LeaseState, Registration> newHandle;
     private final ActiveLeases leases;
     private final Registrar registrar;
     private final Deregistrations deregistrations;
@@ -56,9 +51,7 @@ public final class LeaseKeeper {
             Timing timing,
             Callbacks callbacks,
             InstantSource clock,
-            BiFunction<LeaseKeeper, LeaseState, Registration> newHandle,
             boolean hasFixedToken) {
-        this.newHandle = newHandle;
         this.counters = registryCalls.counters();
         this.config = config;
         this.timing = timing;
@@ -74,15 +67,23 @@ public final class LeaseKeeper {
      *
      * @throws IllegalStateException if this client has already registered the instance, or has too many registrations
      */
-    public Registration keep(Instance instance, List<Tag> tags, RegistrationListener listener) {
-        Objects.requireNonNull(listener, "listener");
+    public LeaseHandle keep(Instance instance, List<Tag> tags, Function<LeaseState, LeaseHandle> newHandle) {
         LeaseData data = new LeaseData(instance, tags, generations.next());
-        LeaseState lease = new LeaseState(state -> newHandle.apply(this, state), listener, callbacks.inOrder(), data);
+        LeaseState lease = new LeaseState(newHandle, callbacks.inOrder(), data);
         lease.await(lease.wanted.generation(), lease.firstResponse());
         leases.add(lease);
         counters.observers.forEach(observer -> observer.opened(namespace(), lease.handle));
         timing.post(() -> registrar.send(lease));
         return lease.handle;
+    }
+
+    /** Returns the state of a lease, which is {@code LOST} as soon as it has run out. */
+    public RegistrationState state(LeaseState lease) {
+        LeaseState.View now = lease.view();
+        boolean expired = now.state() == RegistrationState.REGISTERED
+                && nanos() - now.renewedAtNanos()
+                        > now.grant().orElseThrow().lease().toNanos();
+        return expired ? RegistrationState.LOST : now.state();
     }
 
     public CompletableFuture<LeaseGrant> update(LeaseState lease, Instance instance, List<Tag> tags) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.leases;
 
-import io.tagbahn.client.Registration;
-import io.tagbahn.client.RegistrationListener;
 import io.tagbahn.client.RegistrationState;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Instance;
@@ -41,9 +39,8 @@ public final class LeaseState {
     private final CompletableFuture<LeaseGrant> firstGrant = new CompletableFuture<>();
     private volatile View view;
 
-    final InstanceId id;
-    public final Registration handle;
-    final RegistrationListener listener;
+    public final InstanceId id;
+    public final LeaseHandle handle;
     /** Delivers the listener's events in order. */
     final Executor events;
 
@@ -83,13 +80,8 @@ public final class LeaseState {
 
     private final Deque<Waiter> waiters = new ArrayDeque<>(); // in ascending order of generation
 
-    LeaseState(
-            Function<LeaseState, Registration> newHandle,
-            RegistrationListener listener,
-            Executor events,
-            LeaseData wanted) {
+    LeaseState(Function<LeaseState, LeaseHandle> newHandle, Executor events, LeaseData wanted) {
         this.id = wanted.instance().id();
-        this.listener = listener;
         this.events = events;
         this.wanted = wanted;
         this.view = new View(wanted.instance(), wanted.tags(), state, grant, 0);

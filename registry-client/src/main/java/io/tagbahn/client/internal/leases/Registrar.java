@@ -7,6 +7,7 @@ import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.Timing;
 import io.tagbahn.model.Backoff;
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
@@ -167,10 +168,10 @@ final class Registrar {
                     Plural.of(sent.tags().size(), "tag"));
             grant.warnings()
                     .forEach(warning -> log.warn("{}: {}: {}", grant.instanceId(), warning.tag(), warning.message()));
-            lease.events.execute(() -> lease.listener.onRegistered(lease.handle, grant));
+            lease.events.execute(() -> lease.handle.onRegistered(grant));
         } else if (before == RegistrationState.LOST || before == RegistrationState.STANDBY) {
             log.info("registered {} again", lease.id.value());
-            lease.events.execute(() -> lease.listener.onReregistered(lease.handle));
+            lease.events.execute(lease.handle::onReregistered);
         }
         if (before == RegistrationState.STANDBY && !lease.wanted.equals(sent)) {
             lease.wanted = lease.wanted.withGeneration(generations.next());
@@ -198,7 +199,10 @@ final class Registrar {
             send(lease);
         } else if (Failures.isInvalidRequest(error) || error instanceof InvalidServiceName) {
             onInvalidRequest(lease, sent, error);
-        } else if (error instanceof Unauthorized denied && lease.accepted.isEmpty() && !awaitsToken(denied)) {
+        } else if (lease.accepted.isEmpty()
+                && (error instanceof Unauthorized denied
+                        ? !awaitsToken(denied)
+                        : error.isDueTo(ErrorCause.UNENCRYPTED_TOKEN))) {
             refuse(lease, error);
         } else {
             lease.fail(sent.generation(), error);
@@ -288,13 +292,13 @@ final class Registrar {
     private void refuse(LeaseState lease, RegistryException error) {
         log.warn("registration of {} was rejected: {}", lease.id.value(), error.getMessage());
         finish(lease, RegistrationState.REFUSED, error);
-        lease.events.execute(() -> lease.listener.onRefused(lease.handle, error));
+        lease.events.execute(() -> lease.handle.onRefused(error));
     }
 
     private void markSuperseded(LeaseState lease, StaleGeneration stale) {
         log.warn("{} was superseded by another process", lease.id.value());
         finish(lease, RegistrationState.SUPERSEDED, stale);
-        lease.events.execute(() -> lease.listener.onSuperseded(lease.handle));
+        lease.events.execute(lease.handle::onSuperseded);
     }
 
     private void standBy(LeaseState lease, StaleGeneration stale) {
@@ -307,7 +311,7 @@ final class Registrar {
         lease.fail(Long.MAX_VALUE, stale);
         if (isNew) {
             log.info("another process has registered {}; standing by", lease.id.value());
-            lease.events.execute(() -> lease.listener.onStandby(lease.handle));
+            lease.events.execute(lease.handle::onStandby);
         }
     }
 
@@ -345,7 +349,7 @@ final class Registrar {
         lease.state = RegistrationState.REGISTERED;
         lease.publish();
         if (wasLost) {
-            lease.events.execute(() -> lease.listener.onReregistered(lease.handle));
+            lease.events.execute(lease.handle::onReregistered);
         }
     }
 
@@ -407,7 +411,7 @@ final class Registrar {
             lease.state = RegistrationState.LOST;
             lease.publish();
             log.warn("lost the lease of {}; registering again", lease.id.value());
-            lease.events.execute(() -> lease.listener.onLost(lease.handle));
+            lease.events.execute(lease.handle::onLost);
         }
     }
 

@@ -2,9 +2,6 @@
 package io.tagbahn.client.internal.transport;
 
 import io.tagbahn.client.CallConfig;
-import io.tagbahn.client.internal.transport.RegistryCalls.ContextSource;
-import io.tagbahn.client.internal.transport.RegistryCalls.NodeAffinity;
-import io.tagbahn.client.internal.transport.RegistryCalls.NodeCall;
 import io.tagbahn.client.resilience.AdaptiveThrottle;
 import io.tagbahn.client.resilience.RetryBudget;
 import io.tagbahn.concurrent.Futures;

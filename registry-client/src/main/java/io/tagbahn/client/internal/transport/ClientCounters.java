@@ -2,8 +2,8 @@
 package io.tagbahn.client.internal.transport;
 
 import io.tagbahn.client.CallCounters;
-import io.tagbahn.client.ClientMetrics;
-import io.tagbahn.client.Registration;
+import io.tagbahn.client.RegistrationState;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.Namespace;
 import java.time.Duration;
 import java.util.Collections;
@@ -16,15 +16,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The live counters behind {@link CallCounters} and {@link ClientMetrics}. */
+/** The live counters behind {@link CallCounters} and {@code ClientMetrics}. */
 public final class ClientCounters {
+
+    /** A registration, as its gauge sees it. */
+    public interface Lease {
+        Instance instance();
+
+        RegistrationState state();
+    }
 
     /** Hears of what a counter cannot express. It is called on the client's own threads, and must not block. */
     public interface Observer {
-        void opened(Optional<Namespace> namespace, Registration registration);
+        void opened(Optional<Namespace> namespace, Lease lease);
 
         /** The application has closed the registration, or its client while it was active. May be called more than once. */
-        void closed(Optional<Namespace> namespace, Registration registration);
+        void closed(Optional<Namespace> namespace, Lease lease);
 
         void servedStale(Duration age);
     }

@@ -44,7 +44,9 @@ public final class CoalescingTask {
         try {
             executor.execute(this::run);
         } catch (RejectedExecutionException e) {
-            ended |= executor instanceof ExecutorService service && service.isShutdown();
+            if (executor instanceof ExecutorService service && service.isShutdown()) {
+                ended = true;
+            }
             offerAgain();
         }
     }

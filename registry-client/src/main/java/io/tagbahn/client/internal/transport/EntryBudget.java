@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.transport;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.InferenceConfig;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.ErrorCause;
@@ -9,7 +8,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.description.OwnedIri;
+import io.tagbahn.semantics.internal.description.OwnedIri;
 import java.util.Collection;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -17,18 +16,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Limits the entries that one reader holds of a namespace: to {@code inference.entriesMax}, and to what leaves a quarter of the heap
- * free. Estimates decide when the heap is measured, and stand in for the memory that is not allocated yet. Used by one read at a time.
+ * Limits the entries that one reader holds of a namespace: to {@code inference.entriesMax}, and to the room in their {@link HeapShare}.
+ * Estimates decide when the heap is measured, and stand in for the memory that is not allocated yet. Used by one read at a time.
  */
 public final class EntryBudget {
-
-    static final long FREE_BYTES_MIN = FreeHeap.HEAP_BYTES / 4;
-
-    /** The entries of all readers may grow by this much between two measurements. A smaller namespace is never refused. */
-    public static final long STEP_BYTES = FreeHeap.HEAP_BYTES / 64;
-
-    /** Leaves room for the next step, even if it takes twice its estimate. */
-    private static final long MARGIN_BYTES = 2 * STEP_BYTES;
 
     /** An entry's share of the indexes. */
     private static final long ENTRY_BYTES = 150;
@@ -39,20 +30,19 @@ public final class EntryBudget {
     /** Any other statement adds more, because its terms are counted too. */
     private static final long STATEMENT_BYTES = 350;
 
+    /** What inference later derives from a statement. It is not reserved, because the reasoner has a budget of its own. */
+    private static final long DERIVED_BYTES = 300;
+
     /** A page is in memory before it can be judged, so it has to be small even if all its tags are long. */
     private static final long PAGE_BYTES_MAX = FreeHeap.HEAP_BYTES / 32;
 
     /** Nodes send no larger response by default. */
     private static final long RESPONSE_BYTES = 16_384_000;
 
-    /** The growth of all large namespaces since the heap was last measured. */
-    @GuardedBy("EntryBudget.class")
-    private static long unmeasuredBytes;
-
     private final int entriesMax;
 
-    /** The estimated memory of the entries, until it first exceeds a step. */
-    private long smallBytes;
+    /** The estimated memory of the entries. */
+    private long heldBytes;
 
     private volatile OptionalInt pageLimit = PAGE_BYTES_MAX < RESPONSE_BYTES
             ? OptionalInt.of((int) Math.max(1, PAGE_BYTES_MAX / Tag.BYTES_MAX))
@@ -78,7 +68,10 @@ public final class EntryBudget {
 
     /** Estimates all the memory of some entries. */
     public static long weightOf(Collection<String> entries) {
-        return bytesOf(entries) + entries.stream().mapToLong(String::length).sum();
+        return bytesOf(entries)
+                + entries.stream()
+                        .mapToLong(entry -> entry.length() + (entry.startsWith("<") ? DERIVED_BYTES : 0))
+                        .sum();
     }
 
     public static boolean isRefusal(RegistryException error) {
@@ -86,9 +79,8 @@ public final class EntryBudget {
     }
 
     public static RegistryException heapRefusal() {
-        return refusal(
-                "the namespace has too many tags for this process's heap of " + (FreeHeap.HEAP_BYTES >> 20)
-                        + " MiB, a quarter of which must stay free; raise it with -Xmx, or divide the providers into namespaces");
+        return refusal("the namespace has too many tags for this process's heap of " + (FreeHeap.HEAP_BYTES >> 20)
+                + " MiB; raise it with -Xmx, or divide the providers into namespaces");
     }
 
     private static RegistryException refusal(String message) {
@@ -120,30 +112,25 @@ public final class EntryBudget {
      * {@link #release}. A change that frees as much as it takes always has room.
      */
     public boolean admit(Collection<String> added, Collection<String> removed) {
-        long growthBytes = weightOf(added) - weightOf(removed);
+        long afterBytes = Math.max(0, heldBytes + weightOf(added) - weightOf(removed));
         long bytes = bytesOf(added);
-        if (smallBytes <= STEP_BYTES) {
-            smallBytes = Math.max(0, smallBytes + growthBytes);
-        }
         synchronized (EntryBudget.class) { // no other reader may take the same room
-            if (smallBytes > STEP_BYTES && !grow(growthBytes, bytes)) {
+            if (afterBytes <= HeapShare.STEP_BYTES) {
+                HeapShare.TAGS.record(this, afterBytes); // another namespace cannot lock out a small one
+            } else if (!HeapShare.TAGS.resize(
+                    this, afterBytes, HeapShare.STEP_BYTES, usedBytesMax -> FreeHeap.hasRoom(bytes, usedBytesMax))) {
                 return false;
             }
+            heldBytes = afterBytes;
             FreeHeap.reserve(this, bytes);
             return true;
         }
     }
 
-    @GuardedBy("EntryBudget.class")
-    private static boolean grow(long growthBytes, long pendingBytes) {
-        if (unmeasuredBytes + growthBytes <= STEP_BYTES) {
-            unmeasuredBytes = Math.max(0, unmeasuredBytes + growthBytes);
-        } else if (FreeHeap.hasRoom(pendingBytes, FREE_BYTES_MIN + MARGIN_BYTES)) {
-            unmeasuredBytes = 0;
-        } else {
-            return false;
-        }
-        return true;
+    /** Counts only these entries from now on. */
+    public void recount(Collection<String> entries) {
+        heldBytes = weightOf(entries);
+        HeapShare.TAGS.record(this, heldBytes);
     }
 
     /** Like {@link #admit}, but throws the {@link #heapRefusal}. */
@@ -156,5 +143,11 @@ public final class EntryBudget {
     /** Notes that the admitted entries have been indexed or dropped. Thread-safe. */
     public void release() {
         FreeHeap.release(this);
+    }
+
+    /** Notes that the reader has ended. Thread-safe. */
+    public void close() {
+        release();
+        HeapShare.TAGS.record(this, 0);
     }
 }

@@ -29,11 +29,12 @@ public final class EntryPages {
 
     /** Returns all entries as one page. Fails as soon as one call fails. */
     public static CompletableFuture<NamesPage> fetch(RegistryCalls calls, InferenceConfig config, LongSupplier nanos) {
-        return new EntryPages(calls, config, nanos).from(Optional.empty());
+        EntryPages pages = new EntryPages(calls, config, nanos);
+        return pages.from(Optional.empty()).whenComplete((all, error) -> pages.budget.close());
     }
 
     private CompletableFuture<NamesPage> from(Optional<String> cursor) {
-        RegistryCalls.NodeCall<NamesPage> call = (node, context) ->
+        NodeCall<NamesPage> call = (node, context) ->
                 budget.requestPage(limit -> node.serviceNames(Optional.empty(), limit, cursor, context));
         return calls.call(deadline.ofCall(), Criticality.NORMAL, call).thenCompose(page -> {
             names.addAll(page.names());

@@ -15,6 +15,7 @@ import io.tagbahn.model.Unreachable;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -27,6 +28,10 @@ public final class Failures {
 
     /** Calls complete by their deadline. If one is this much later, something is broken and the caller is released. */
     public static final Duration GRACE = Duration.ofSeconds(1);
+
+    /** The fields that a node or this client names if a result exceeds a limit on its size. */
+    private static final Set<String> SIZE_FIELDS =
+            Set.of("target.serviceTags", "serviceTags", "limit", HostBudget.RESULT, HostBudget.HEAP);
 
     private Failures() {}
 
@@ -91,6 +96,11 @@ public final class Failures {
         return error instanceof InvalidArgument invalid && !invalid.field().equals("token");
     }
 
+    /** Returns whether the result of a valid request is too large for the node or for this client. */
+    public static boolean isTooLarge(RegistryException error) {
+        return error instanceof InvalidArgument invalid && SIZE_FIELDS.contains(invalid.field());
+    }
+
     /**
      * Waits for a result. A failure gets the stack trace of the waiting thread.
      *
@@ -119,7 +129,7 @@ public final class Failures {
 
     /** Returns whether waiting is unlikely to help, because the registry refuses a call or its data is too large for this client. */
     public static boolean isLasting(RegistryException error) {
-        return !isOutage(error) || EntryBudget.isRefusal(error);
+        return !isOutage(error) || EntryBudget.isRefusal(error) || error.isDueTo(ErrorCause.UNENCRYPTED_TOKEN);
     }
 
     /** Returns whether the registry could not serve a call, as opposed to refusing it. */

@@ -4,7 +4,6 @@ package io.tagbahn.client.internal.transport;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.ServicePeers;
-import io.tagbahn.client.internal.cache.DiscoveryCache;
 import io.tagbahn.model.Availability;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Degradable;
@@ -35,7 +34,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A discovery query, used as the key of the {@link DiscoveryCache}.
+ * A discovery query, used as the key of the {@code DiscoveryCache}.
  *
  * @param <A> the result type, which is {@link Degradable}
  */
@@ -134,6 +133,9 @@ public sealed interface LookupQuery<A>
      */
     record Semantic(MatchQuery query, Optional<Locality> near, Optional<String> inference)
             implements LookupQuery<SemanticAnswer> {
+
+        /** Starts the IRI that stands for a SPARQL selector and its values. */
+        public static final String SELECTOR_PREFIX = "urn:tagbahn:selector:";
 
         public Semantic(MatchQuery query, Optional<Locality> near) {
             this(query, near, Optional.empty());

@@ -5,8 +5,9 @@ import static io.tagbahn.client.internal.transport.FreeHeap.HEAP_BYTES;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.OntologyInfo;
-import io.tagbahn.semantics.MemoryBudget;
+import io.tagbahn.semantics.internal.MemoryBudget;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -33,31 +34,40 @@ public final class OntologyBudget implements MemoryBudget {
     private static final int STEP_DIVISOR = 32;
 
     private final long bytesMax;
-    private final long freeBytesMin;
+    /** Tells whether the heap has room, given all that is needed and the part of it that is not allocated yet. */
+    private final BiPredicate<Long, Long> hasRoom;
+
     private final Supplier<InvalidArgument> refusal;
     private long chargedBytes;
     private long measuredBytes = HEAP_BYTES / STEP_DIVISOR;
 
-    private OntologyBudget(long bytesMax, long freeBytesMin, Supplier<InvalidArgument> refusal) {
+    private OntologyBudget(long bytesMax, BiPredicate<Long, Long> hasRoom, Supplier<InvalidArgument> refusal) {
         this.bytesMax = bytesMax;
-        this.freeBytesMin = freeBytesMin;
+        this.hasRoom = hasRoom;
         this.refusal = refusal;
     }
 
     public static OntologyBudget forClosure() {
-        return new OntologyBudget(HEAP_BYTES / 4, HEAP_BYTES / RESERVE_DIVISOR, OntologyBudget::refusal);
+        return new OntologyBudget(HEAP_BYTES / 4, OntologyBudget::hasRoomForOntologies, OntologyBudget::refusal);
     }
 
     public static OntologyBudget forReasoner() {
-        return new OntologyBudget(REASONER_BYTES_MAX, HEAP_BYTES / RESERVE_DIVISOR, OntologyBudget::refusal);
+        return new OntologyBudget(REASONER_BYTES_MAX, OntologyBudget::hasRoomForOntologies, OntologyBudget::refusal);
     }
 
-    /** A reasoner that also reads the tags leaves as much of the heap free as the tags do. */
+    /** A reasoner that also reads the tags has the same room as the tags. */
     public static OntologyBudget forTagReasoner() {
         return new OntologyBudget(
                 REASONER_BYTES_MAX,
-                EntryBudget.FREE_BYTES_MIN,
+                (neededBytes, bytes) -> (neededBytes <= HeapShare.ASSURED_BYTES && HeapShare.TAGS.isAssured(0))
+                        || FreeHeap.hasRoom(bytes, FreeHeap.liveBytesMax()),
                 () -> refusal("divide the providers into namespaces, or remove an ontology from the registry"));
+    }
+
+    /** Large ontologies have to fit into the old generation. */
+    private static boolean hasRoomForOntologies(long neededBytes, long bytes) {
+        long spaceBytes = neededBytes <= HeapShare.ASSURED_BYTES ? HEAP_BYTES : FreeHeap.oldGenerationBytes();
+        return FreeHeap.hasRoom(bytes, spaceBytes - spaceBytes / RESERVE_DIVISOR);
     }
 
     public static boolean isRefusal(InvalidArgument error) {
@@ -111,7 +121,7 @@ public final class OntologyBudget implements MemoryBudget {
         }
         if (neededBytes > measuredBytes) {
             measuredBytes = neededBytes + HEAP_BYTES / STEP_DIVISOR;
-            if (!FreeHeap.hasRoom(bytes, freeBytesMin)) {
+            if (!hasRoom.test(neededBytes, bytes)) {
                 throw refusal.get();
             }
         }

@@ -4,43 +4,16 @@ package io.tagbahn.client.internal.transport;
 import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.internal.transport.CallDispatcher.Call;
 import io.tagbahn.client.internal.transport.CallDispatcher.Kind;
-import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.RegistryException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The kinds of call that a client or one of its views makes to the registry. Each kind has its timeout, its criticality and
  * its part of the retry budget. The {@link CallDispatcher}, which all views share, makes the attempts.
  */
 public final class RegistryCalls {
-
-    /** One attempt of a call on one node. */
-    public interface NodeCall<T> {
-        CompletionStage<T> on(RegistryNode node, CallContext context);
-    }
-
-    /** Pins a series of calls to one node until that node fails, or the series is released. */
-    public static final class NodeAffinity {
-        /** The node that answered the last call. */
-        volatile Optional<KnownNode> node = Optional.empty();
-
-        final AtomicBoolean released = new AtomicBoolean();
-
-        /** Lets the next call try the client's favourite node first. If that fails, it goes back to the pinned node. */
-        public void release() {
-            released.set(true);
-        }
-    }
-
-    /** Supplies the caller name, token, trace parent and namespace of each new call, within the timeout. */
-    public interface ContextSource {
-        CompletableFuture<CallContext> next(Duration timeout);
-    }
 
     private final CallDispatcher dispatcher;
     private final ContextSource context;

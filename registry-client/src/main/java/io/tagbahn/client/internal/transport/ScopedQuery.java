@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.transport;
 
-import io.tagbahn.client.internal.cache.DiscoveryCache;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
@@ -14,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** A query that names a namespace or turns fallback off. Both are part of its key in the {@link DiscoveryCache}. */
+/** A query that names a namespace or turns fallback off. Both are part of its key in the {@code DiscoveryCache}. */
 public record ScopedQuery<A>(Optional<Namespace> namespace, boolean fallback, LookupQuery<A> query)
         implements LookupQuery<A> {
 

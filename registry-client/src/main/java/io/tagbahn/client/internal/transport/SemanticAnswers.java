@@ -29,7 +29,8 @@ public final class SemanticAnswers {
     }
 
     static SemanticMatch withInstances(SemanticMatch match, List<Instance> instances) {
-        return new SemanticMatch(match.tag(), match.degree(), match.distance(), match.explanation(), instances);
+        return new SemanticMatch(
+                match.tag(), match.degree(), match.distance(), match.explanation(), instances, match.row());
     }
 
     public static SemanticAnswer withDiagnostic(SemanticAnswer answer, String diagnostic) {

@@ -41,7 +41,8 @@ public interface SemanticNode {
     CompletionStage<WatchUpdate> watch(
             LookupQuery<?> target, Optional<String> token, boolean takesDelta, Duration wait, CallContext context);
 
-    CompletionStage<OntologyReceipt> putOntology(OntologyFile file, ChangeOptions options, CallContext context);
+    CompletionStage<OntologyReceipt> putOntology(
+            OntologyFile file, ChangeOptions options, boolean force, CallContext context);
 
     /** @param bytesMax a document that is larger after decompression fails with {@link OntologyBudget#refusal} */
     CompletionStage<OntologyDocument> getOntology(Iri iri, int bytesMax, CallContext context);
@@ -50,7 +51,5 @@ public interface SemanticNode {
 
     CompletionStage<ConceptPage> concepts(ConceptQuery query, CallContext context);
 
-    CompletionStage<Void> removeOntology(Iri iri, CallContext context);
-
-    CompletionStage<OntologyReceipt> removeOntology(Iri iri, ChangeOptions options, CallContext context);
+    CompletionStage<OntologyReceipt> removeOntology(Iri iri, ChangeOptions options, boolean force, CallContext context);
 }

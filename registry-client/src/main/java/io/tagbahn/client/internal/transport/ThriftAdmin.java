@@ -87,8 +87,10 @@ public record ThriftAdmin(ThriftChannel channel) {
                 .thenApply(result -> WireBackup.fromWire(ThriftNode.valueOf(result, result.getSuccess())));
     }
 
-    public CompletionStage<Page<AdminState>> exportAdminState(Optional<String> cursor, CallContext context) {
-        var arguments = new Discovery.exportAdminState_args(WireBackup.query(cursor, context));
+    public CompletionStage<Page<AdminState>> exportAdminState(
+            Optional<String> cursor, boolean withCleared, CallContext context) {
+        var arguments = new Discovery.exportAdminState_args(
+                WireBackup.query(cursor, context).setWithCleared(withCleared));
         return channel.call("exportAdminState", arguments, Discovery.exportAdminState_result::new, context)
                 .thenApply(result -> WireBackup.fromWire(ThriftNode.valueOf(result, result.getSuccess())));
     }

@@ -5,6 +5,7 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CallerList;
 import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.ChangeVerdict;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
@@ -15,28 +16,41 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
 import io.tagbahn.semantics.Lookup;
-import io.tagbahn.semantics.SelectionReport;
+import io.tagbahn.semantics.internal.SelectionReport;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.ListInstancesQuery;
 import io.tagbahn.thrift.ListOverridesQuery;
 import io.tagbahn.thrift.WithdrawnQuery;
 import io.tagbahn.wire.WireCallers;
 import io.tagbahn.wire.WireContext;
+import io.tagbahn.wire.WireInstance;
 import io.tagbahn.wire.WireInstanceChange;
 import io.tagbahn.wire.WireInventory;
 import io.tagbahn.wire.WireLookup;
 import io.tagbahn.wire.WireOverrides;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@link InventoryNode} over Thrift. */
-record ThriftInventory(ThriftChannel channel) implements InventoryNode {
+record ThriftInventory(ThriftChannel channel, boolean ignoresIsolation) implements InventoryNode {
+
+    ThriftInventory(ThriftChannel channel) {
+        this(channel, false);
+    }
+
+    @Override
+    public InventoryNode ignoringIsolation() {
+        return new ThriftInventory(channel, true);
+    }
 
     @Override
     public CompletionStage<ServicesPage> services(ServicesQuery query, CallContext context) {
-        var arguments =
-                new Discovery.listServices_args(WireInventory.toWire(query).setContext(WireContext.toWire(context)));
+        var arguments = new Discovery.listServices_args(WireInventory.toWire(query)
+                .setIgnoreIsolation(ignoresIsolation)
+                .setContext(WireContext.toWire(context)));
         return channel.call("listServices", arguments, Discovery.listServices_result::new, context)
                 .thenApply(result -> WireInventory.fromWire(ThriftNode.valueOf(result, result.getSuccess())));
     }
@@ -44,7 +58,9 @@ record ThriftInventory(ThriftChannel channel) implements InventoryNode {
     @Override
     public CompletionStage<InstancesPage> instances(
             InstanceSelector selector, Optional<String> cursor, CallContext context) {
-        ListInstancesQuery query = new ListInstancesQuery().setSelection(WireInventory.toWire(selector));
+        ListInstancesQuery query = new ListInstancesQuery()
+                .setSelection(WireInventory.toWire(selector))
+                .setIgnoreIsolation(ignoresIsolation);
         cursor.ifPresent(query::setCursor);
         return list(query, context);
     }
@@ -66,11 +82,34 @@ record ThriftInventory(ThriftChannel channel) implements InventoryNode {
     @Override
     public CompletionStage<List<InstanceId>> withdrawn(
             List<InstanceId> ids, boolean ignoresChecks, CallContext context) {
+        return findWithdrawn(
+                new WithdrawnQuery(ids.stream().map(InstanceId::value).toList()).setIgnoreChecks(ignoresChecks),
+                context);
+    }
+
+    @Override
+    public CompletionStage<List<InstanceId>> unqualified(
+            List<InstanceId> ids, LookupQuery<?> target, Map<InstanceId, String> listedUnder, CallContext context) {
         WithdrawnQuery query = new WithdrawnQuery(
                         ids.stream().map(InstanceId::value).toList())
-                .setIgnoreChecks(ignoresChecks)
-                .setContext(WireContext.toWire(context));
-        var arguments = new Discovery.findWithdrawn_args(query);
+                .setIgnoreChecks(true)
+                .setTarget(ThriftSemantics.toWire(target));
+        ids.stream()
+                .filter(listedUnder::containsKey)
+                .forEach(id -> query.putToListedUnder(id.value(), listedUnder.get(id)));
+        return findWithdrawn(query, context);
+    }
+
+    @Override
+    public CompletionStage<Boolean> isDisplaced(Instance host, Duration sinceRefusal, CallContext context) {
+        WithdrawnQuery query = new WithdrawnQuery(List.of())
+                .setRefused(WireInstance.toWire(host.withMetadata(Map.of())))
+                .setRefusedMillisAgo(sinceRefusal.toMillis());
+        return findWithdrawn(query, context).thenApply(ids -> !ids.isEmpty());
+    }
+
+    private CompletionStage<List<InstanceId>> findWithdrawn(WithdrawnQuery query, CallContext context) {
+        var arguments = new Discovery.findWithdrawn_args(query.setContext(WireContext.toWire(context)));
         return channel.call("findWithdrawn", arguments, Discovery.findWithdrawn_result::new, context)
                 .thenApply(result -> ThriftNode.valueOf(result, result.getSuccess()).stream()
                         .map(InstanceId::new)

@@ -21,6 +21,7 @@ public interface ClientContext {
 
     /** The work of inference that has threads of its own. */
     enum Job {
+        ONTOLOGIES,
         REASONER,
         QUERIES
     }
@@ -28,6 +29,9 @@ public interface ClientContext {
     RegistryClientConfig config();
 
     RegistryCalls calls();
+
+    /** Returns a secret that all processes with this client's token share, and that no node stores. It is empty without a token. */
+    String sharedSecret();
 
     Scheduler timer();
 

@@ -3,6 +3,7 @@ package io.tagbahn.client.internal.watches;
 
 import io.tagbahn.client.internal.cache.DiscoveryCache;
 import io.tagbahn.client.internal.cache.Retainer;
+import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
@@ -78,10 +79,10 @@ public final class FollowedResult<A> {
         Known<A> before = known;
         long nowNanos = runtime.nanos().getAsLong();
         long sinceNanos = before == null ? nowNanos : before.staleSinceNanos().orElse(nowNanos);
-        boolean isYoung =
-                nowNanos - sinceNanos < runtime.config().kept().refillTime().toNanos();
-        boolean isSuspect =
-                outages.isInGracePeriod() || (query.degradedReason(fresh) == DegradedReason.INCOMPLETE && isYoung);
+        Duration gracePeriod = runtime.config().kept().refillTime();
+        boolean isYoung = nowNanos - sinceNanos < gracePeriod.toNanos();
+        boolean isMarked = retainer.observeMark(fresh, nowNanos, gracePeriod);
+        boolean isSuspect = outages.isInGracePeriod() || (isMarked && isYoung);
         Optional<A> merged = retainer.merge(
                 fresh,
                 Optional.ofNullable(before)
@@ -110,16 +111,17 @@ public final class FollowedResult<A> {
         }
     }
 
-    /** Notes a failure. Returns whether it is an outage, in which the last result is served as stale. */
+    /** Notes a failure. Returns whether the last result is served as stale, as it is in an outage or if the new one is too large. */
     public boolean failed(RegistryException error) {
         boolean isOutage = outages.recordFailure(error);
         Known<A> before = known;
+        boolean keepsResult = isOutage || Failures.isTooLarge(error);
         if (isOutage && before == null) {
             runtime.cached(query).ifPresent(cached -> startFrom(cached.result(), cached.age()));
-        } else if (isOutage && before != null && before.staleSinceNanos().isEmpty()) {
+        } else if (keepsResult && before != null && before.staleSinceNanos().isEmpty()) {
             startFrom(before.result(), Duration.ZERO);
         }
-        return isOutage;
+        return keepsResult;
     }
 
     /** Serves a result of this age as stale until the registry responds. */

@@ -2,14 +2,16 @@
 package io.tagbahn.client.internal.watches;
 
 import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.HostBudget;
 import io.tagbahn.client.internal.transport.LookupQuery;
+import io.tagbahn.client.internal.transport.NodeAffinity;
 import io.tagbahn.client.internal.transport.PollingContext;
-import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.WatchUpdate;
 import io.tagbahn.model.CallContext;
-import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegistryException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -30,16 +32,25 @@ public final class WatchLoop {
     /** How long a watch stays with a node before it checks whether the client's favourite node is available. */
     private static final Duration STAY = Duration.ofSeconds(25);
 
+    private static final Future<?> NO_POLL = CompletableFuture.completedFuture(null);
+
     private final PollingContext polling;
     private final LookupQuery<?> target;
     private final Observer observer;
-    private final RegistryCalls.NodeAffinity affinity = new RegistryCalls.NodeAffinity();
+    private final NodeAffinity affinity = new NodeAffinity();
     private volatile Optional<String> token = Optional.empty();
     /** The result that a delta applies to. Empty while the watch needs a whole result. */
     private volatile Optional<WatchUpdate> base = Optional.empty();
 
+    /** The token of a result that did not fit. The watch waits for it to change, instead of downloading it again and again. */
+    private volatile Optional<String> refused = Optional.empty();
+
+    /** The hosts that the observer has. */
+    private volatile List<List<Instance>> known = List.of();
+
+    private final HostBudget budget = new HostBudget();
     private volatile boolean closed;
-    private volatile Future<?> poll = CompletableFuture.completedFuture(null);
+    private volatile Future<?> poll = NO_POLL;
     private OptionalLong restartNanos = OptionalLong.empty();
     private int failures;
     private long respondedNanos;
@@ -66,6 +77,13 @@ public final class WatchLoop {
         this.releasedNanos = respondedNanos;
     }
 
+    /** Notes the hosts that the observer has from an earlier watch, so that they need no room a second time. */
+    WatchLoop replacing(List<List<Instance>> hosts) {
+        budget.takeOver(hosts);
+        known = hosts;
+        return this;
+    }
+
     public WatchLoop start() {
         next();
         return this;
@@ -73,7 +91,7 @@ public final class WatchLoop {
 
     private void next() {
         if (hasEnded()) {
-            forgetFailure();
+            release();
             return;
         }
         long nowNanos = polling.nanos().getAsLong();
@@ -85,19 +103,21 @@ public final class WatchLoop {
                 .longPoll(
                         WAIT.plus(SLACK).multipliedBy(2),
                         affinity,
-                        (node, context) ->
-                                node.semantics().watch(target, token, takesDelta(), waitOf(context), context));
+                        (node, context) -> node.semantics()
+                                .watch(target, refused.or(() -> token), takesDelta(), waitOf(context), context));
         poll = call;
         if (closed) {
             call.cancel(false); // close() may have missed this poll
         }
         CompletionStage<WatchUpdate> stage = call;
         stage.whenComplete((answer, error) -> {
+            poll = NO_POLL; // a refused response must not stay in memory
             if (hasEnded()) {
-                forgetFailure();
+                release();
             } else if (error == null) {
-                whole(answer).ifPresentOrElse(this::responded, this::askForWholeResult);
+                received(answer);
             } else {
+                refused = Optional.empty();
                 failed(Failures.of(error));
             }
         });
@@ -105,7 +125,32 @@ public final class WatchLoop {
 
     /** The first poll says so too, because only then does its token serve as the base of a delta. */
     private boolean takesDelta() {
-        return token.isEmpty() || base.isPresent();
+        return refused.isEmpty() && (token.isEmpty() || base.isPresent());
+    }
+
+    private void received(WatchUpdate answer) {
+        if (refused.isPresent() && !answer.changed()) {
+            refused = budget.mayFitNow(polling.nanos().getAsLong()) ? Optional.empty() : Optional.of(answer.token());
+            scheduleNext(PollingContext.PAUSE);
+        } else {
+            refused = Optional.empty();
+            whole(answer).ifPresentOrElse(result -> admit(result, answer), this::askForWholeResult);
+        }
+    }
+
+    private void admit(WatchUpdate result, WatchUpdate response) {
+        Optional<RegistryException> refusal =
+                budget.replace(result, response, polling.nanos().getAsLong());
+        if (refusal.isPresent()) {
+            refused = Optional.of(result.token());
+            failed(refusal.get());
+        } else {
+            WatchUpdate shared = response.changed() && response.delta().isEmpty() ? result.sharing(known) : result;
+            if (shared.changed()) {
+                known = shared.hosts();
+            }
+            responded(shared);
+        }
     }
 
     /** Returns a response as a whole result, or empty if it is a delta that does not fit. */
@@ -140,13 +185,20 @@ public final class WatchLoop {
         return closed || polling.isClosed().getAsBoolean();
     }
 
+    private void release() {
+        forgetFailure();
+        budget.close();
+        base = Optional.empty(); // a timer or an abandoned poll may still refer to this watch
+        known = List.of();
+    }
+
     private void forgetFailure() {
         polling.calls().counters().staleWatches.remove(this);
     }
 
     /** After a failure, the node is asked to respond at once, so that the recovery is known even if nothing has changed. */
     private Duration waitOf(CallContext context) {
-        return failures > 0 || context.attempt() > 0 ? Duration.ZERO : WAIT;
+        return (failures > 0 && refused.isEmpty()) || context.attempt() > 0 ? Duration.ZERO : WAIT;
     }
 
     private void responded(WatchUpdate answer) {
@@ -169,33 +221,31 @@ public final class WatchLoop {
         scheduleNext(pause);
     }
 
+    /** No error ends a watch. Even a rejection may pass, as when a result shrinks below the size limit or a name starts to resolve. */
     private void failed(RegistryException error) {
         observer.onError(error);
-        // The client has parsed the pattern, so the node rejects it only while the concept's name does not resolve.
-        // The same holds for the terms of a query.
-        if (Failures.isInvalidRequest(error)
-                && error instanceof InvalidArgument invalid
-                && !invalid.field().equals("pattern")
-                && !(target instanceof LookupQuery.Ranked)) {
-            closed = true; // a retry would fail the same way
-            forgetFailure();
-            return;
-        }
         polling.calls()
                 .counters()
                 .staleWatches
                 .putIfAbsent(this, polling.nanos().getAsLong());
-        closed |= !polling.afterBackoff(failures++, this::next);
+        endUnless(polling.afterBackoff(failures++, this::next));
     }
 
     private void scheduleNext(Duration pause) {
-        closed |= !polling.after(pause, this::next);
+        endUnless(polling.after(pause, this::next));
+    }
+
+    /** It never writes false, which could undo a concurrent {@link #close}. */
+    private void endUnless(boolean isScheduled) {
+        if (!isScheduled) {
+            closed = true;
+        }
     }
 
     /** Stops the watch and gives up the poll in flight. Idempotent. */
     public void close() {
         closed = true;
-        forgetFailure();
+        release();
         poll.cancel(false);
         observer.closed();
     }

@@ -243,6 +243,20 @@ class DiscoveryCacheTest {
         assertThat(ports(ask(client))).containsExactly(2);
     }
 
+    @Test
+    void markThatHasLastedRetainsNoFurtherInstance() {
+        SimulatedClient client = client(ASKING);
+        fill(client);
+        degraded(client, DegradedReason.INCOMPLETE);
+        hosts(client, 1, 2, 3);
+        for (int i = 0; i < 3; i++) {
+            assertThat(ports(ask(client))).containsExactly(1, 2, 3);
+            client.timer.run(ASKING.refillTime().dividedBy(2));
+        }
+        hosts(client, 2, 3);
+        assertThat(ports(ask(client))).containsExactly(2, 3);
+    }
+
     // ------------------------------------------------------------ capacity
 
     @Test

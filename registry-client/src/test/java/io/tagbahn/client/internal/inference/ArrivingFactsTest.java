@@ -12,11 +12,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tagbahn.client.TestShop;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.Reasoning;
-import io.tagbahn.semantics.TagReasoner;
-import io.tagbahn.semantics.local.PersistentMap;
+import io.tagbahn.semantics.internal.TagReasoner;
+import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.local.PersistentMap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +96,7 @@ class ArrivingFactsTest {
 
         for (List<String> incomplete : List.of(List.of("arriving", "hidden"), List.of("hidden"), List.of("hidden"))) {
             warnings.update(new TagReasoner.Conclusions(
-                    Closure.empty(),
+                    TermClosure.empty(),
                     PersistentMap.empty(),
                     List.of(),
                     incomplete,

@@ -38,7 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares a copy with bare ARQ in virtual time, for values that never repeat, while descriptions change in place and the registry
- * fails. Each tag reaches the catalog and the watches at a time of its own. Run other seeds with {@code -Ddescriptions.seed=N}.
+ * fails. Each tag reaches the catalog and the watches at a time of its own. Run other seeds with {@code -Ddescriptions.seed=N}, and several
+ * with {@code -Ddescriptions.seeds=N}. After each round, some results are too large for a while.
  */
 @Tag("extended")
 class ChangingProvidersSimulationTest {
@@ -61,7 +62,9 @@ class ChangingProvidersSimulationTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void answersAgreeWithArq(boolean isLocal) {
-        new History(SEED, isLocal, false).run(3);
+        for (long seed = SEED; seed < SEED + Long.getLong("descriptions.seeds", 1); seed++) {
+            new History(seed, isLocal, false).run(3);
+        }
     }
 
     @ParameterizedTest
@@ -116,6 +119,7 @@ class ChangingProvidersSimulationTest {
                     () -> Duration.ofMillis(random.nextInt(3) == 0 ? 0 : random.nextInt(TAG_DELAY_MILLIS_MAX));
             for (int round = 0; round < rounds; round++) {
                 runRound(round % 3 == 1);
+                oversizeResults();
             }
             assertThat(steadyHosts).isPositive();
             assertThat(client.tags.runs().wholeRuns() == 1).isEqualTo(isLocal);
@@ -154,6 +158,26 @@ class ChangingProvidersSimulationTest {
                         .as(name)
                         .contains(new LiveQuery.Update(update.answer(), update.ranking(), Set.of()));
             });
+        }
+
+        /** The answers keep their hosts and are stale, and the next round shows that they follow changes again. */
+        private void oversizeResults() {
+            int parts = 1 + random.nextInt(4);
+            client.node.isOversized = tag -> tag.hashCode() % parts == 0;
+            client.timer.run(Duration.ofMillis(500 + random.nextInt(5_000)));
+            followed.forEach((amount, last) -> {
+                LiveQuery.Update update = Objects.requireNonNull(last.get());
+                check(amount, update);
+                if (parts == 1 && !update.answer().matches().isEmpty()) {
+                    assertThat(update.answer().freshness().stale()).as(name).isTrue();
+                }
+            });
+            client.node.isOversized = tag -> false;
+            client.timer.run(SETTLING);
+            followed.values()
+                    .forEach(last -> assertThat(isMarked(Objects.requireNonNull(last.get())))
+                            .as(name)
+                            .isFalse());
         }
 
         private static boolean isMarked(LiveQuery.Update update) {

@@ -15,7 +15,8 @@ import io.tagbahn.client.calls.CalledHost;
 import io.tagbahn.client.calls.Caller;
 import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.client.calls.NotSent;
-import io.tagbahn.client.calls.VirtualTimeCallers;
+import io.tagbahn.client.internal.calls.VirtualTimeCallers;
+import io.tagbahn.client.internal.inference.SimulatedFleet.Disqualification;
 import io.tagbahn.client.internal.inference.SimulatedFleet.Form;
 import io.tagbahn.client.internal.inference.SimulatedFleet.Life;
 import io.tagbahn.client.internal.inference.SimulatedFleet.Offer;
@@ -52,11 +53,16 @@ class DeploySimulationTest {
 
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final int REFUSALS_MAX = 16;
+
+    @SuppressWarnings("InlineFormatString") // a query is easier to read on its own
     private static final String WHERE =
-            "{ ?provider a :payment ; %s :from ?from ; :to ?to ; :fee ?fee FILTER (?from <= ?key && ?key < ?to) } ORDER BY ?fee";
+            "{ ?provider a :payment ; %s :from ?from ; :to ?to ; :fee ?fee FILTER (?from <= ?key && ?key < ?to)"
+                    + " FILTER NOT EXISTS { ?provider :suspended :yes }"
+                    + " FILTER NOT EXISTS { ?provider :licence ?licence . ?licence :revoked :yes } } ORDER BY ?fee";
 
     enum Use {
         NAME,
+        TAG,
         CONCEPT,
         FIXED_VALUE,
         REPEATED_VALUES,
@@ -118,7 +124,7 @@ class DeploySimulationTest {
 
         Run(long seed) {
             random = new Random(new SplittableRandom(seed).nextLong());
-            form = Math.floorMod(seed, 3) == 2 ? Form.NAMED_OFFER : Form.OWNED;
+            form = Math.floorMod(seed / Use.values().length, 3) == 2 ? Form.NAMED_OFFER : Form.OWNED;
             fleet = new SimulatedFleet(timer, node, new Random(random.nextLong()), form);
             use = List.of(Use.values()).get(Math.floorMod(seed, Use.values().length));
             selector = TestShop.selector(WHERE.formatted(form == Form.OWNED ? "" : ":offers ?offer . ?offer")
@@ -133,6 +139,15 @@ class DeploySimulationTest {
             settlingNanos = Duration.ofMillis(500 + 2L * reasonerMillis + 3L * catalogMillis + 3L * watchMillis)
                     .toNanos();
             fleet.settling = Duration.ofNanos(settlingNanos);
+            fleet.readsOnlyPresentRecords = use != Use.TAG;
+            fleet.disqualifications = switch (use) {
+                case NAME -> List.of();
+                case TAG -> List.of(Disqualification.TAGS);
+                case CONCEPT -> List.of(Disqualification.TAGS, Disqualification.HIERARCHY);
+                case FIXED_VALUE, REPEATED_VALUES, NEW_VALUES -> List.of(Disqualification.values());
+            };
+            // Such a node gives a limited token no way to tell a host without visible tags from an expired one.
+            node.ignoresTargets = !hasLimitedToken && random.nextInt(3) == 0;
             node.catalogLag = () -> draw(catalogMillis);
             node.watchLag = () -> draw(watchMillis);
             node.onWatchResponse = (tags, peers) -> tags.forEach(
@@ -166,16 +181,19 @@ class DeploySimulationTest {
         }
 
         void simulate() {
-            Reasoning reasoning = TestShop.rules("[(?p rdf:type :card) -> (?p rdf:type :payment)]")
+            Reasoning reasoning = TestShop.rules(
+                            "[(?p rdf:type ?type) (?type rdfs:subClassOf :payment) -> (?p rdf:type :payment)]")
                     .withTags();
             try (VirtualTimeClient simulated = VirtualTimeClient.connect(
                             timer,
                             node,
                             hasLimitedToken ? TokenSource.of(TestShop.NS) : TokenSource.NONE,
                             job -> draw(job == ClientContext.Job.REASONER ? reasonerMillis : 30));
-                    SemanticCopy copy = SemanticCopy.of(simulated.client(), List.of(), reasoning);
+                    SemanticCopy copy = SemanticCopy.of(simulated.client(), reasoning);
                     Caller caller = switch (use) {
                         case NAME -> VirtualTimeCallers.of(timer, simulated.client(), CallTarget.named("pay"));
+                        case TAG ->
+                            VirtualTimeCallers.of(timer, simulated.client(), CallTarget.tagged(SimulatedFleet.TAG));
                         case CONCEPT -> VirtualTimeCallers.of(timer, copy, concept);
                         case FIXED_VALUE -> VirtualTimeCallers.of(timer, copy, withKey(0));
                         case REPEATED_VALUES, NEW_VALUES -> VirtualTimeCallers.of(timer, copy, selector);
@@ -233,7 +251,7 @@ class DeploySimulationTest {
             if (use.compareTo(Use.REPEATED_VALUES) >= 0 && random.nextInt(20) == 0) {
                 call(caller, SimulatedFleet.KEYS + drawKey());
             }
-            if (use != Use.NAME) {
+            if (use.compareTo(Use.CONCEPT) >= 0) {
                 double key = drawKey();
                 (use == Use.CONCEPT ? copy.discoverAsync(concept) : copy.selectAsync(withKey(key)))
                         .thenAccept(answer -> judgeAnswer(key, answer));
@@ -266,7 +284,11 @@ class DeploySimulationTest {
             if (fleet.history.stream().noneMatch(life -> life.port == port && life.offer.serves(key))) {
                 violate("the call for " + key + " went to " + port + ", which has never served that key");
             }
-            if (last.covers(nowNanos)) {
+            if (last.isDisqualified
+                    && nowNanos - last.untilNanos > settlingNanos + SimulatedFleet.ONTOLOGY_POLL.toNanos()) {
+                violate("a call went to " + port + ", which no longer qualifies");
+            }
+            if (last.covers(nowNanos) || last.isDisqualified) {
                 if (isRestarting
                         && use.compareTo(Use.FIXED_VALUE) >= 0
                         && selector.limit() == 1
@@ -366,7 +388,7 @@ class DeploySimulationTest {
 
         @Override
         public String toString() {
-            return "%s, %s, limit %d, calls of %s, timeout %s, steady changes %s, limited token %s, reasoner %d, catalog %d, watches %d"
+            return "%s, %s, limit %d, calls of %s, timeout %s, steady changes %s, limited token %s, earlier node %s, reasoner %d, catalog %d, watches %d"
                     .formatted(
                             use,
                             form,
@@ -375,6 +397,7 @@ class DeploySimulationTest {
                             timeout,
                             hasSteadyChanges,
                             hasLimitedToken,
+                            node.ignoresTargets,
                             reasonerMillis,
                             catalogMillis,
                             watchMillis);

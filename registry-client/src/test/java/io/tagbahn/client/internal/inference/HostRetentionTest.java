@@ -3,10 +3,10 @@ package io.tagbahn.client.internal.inference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.client.HostRetention;
-import io.tagbahn.client.HostRetention.Policy;
 import io.tagbahn.client.SimulatedClient;
 import io.tagbahn.client.TestShop;
+import io.tagbahn.client.internal.hosts.HostRetention;
+import io.tagbahn.client.internal.hosts.HostRetention.Policy;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Unreachable;

@@ -4,8 +4,10 @@ package io.tagbahn.client.internal.inference;
 import io.tagbahn.client.ChangingNode;
 import io.tagbahn.client.InMemoryNode;
 import io.tagbahn.client.InMemoryRegistry;
+import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.SimulatedClient;
 import io.tagbahn.client.SteppedTimer;
+import io.tagbahn.client.TestShop;
 import io.tagbahn.client.internal.transport.InventoryNode;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.SemanticNode;
@@ -24,8 +26,13 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InstancesPage;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.ListedOverride;
+import io.tagbahn.model.NodeStatus;
+import io.tagbahn.model.OntologyDocument;
+import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.Page;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.ServicesPage;
@@ -33,9 +40,14 @@ import io.tagbahn.model.ServicesQuery;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.Lookup;
-import io.tagbahn.semantics.SelectionReport;
+import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.OntologyScope;
+import io.tagbahn.semantics.internal.OntologyParser;
+import io.tagbahn.semantics.internal.SelectionReport;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -49,6 +61,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -79,6 +92,9 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
     /** Draws how long a change of one tag takes to reach the catalog, and again how long it takes to reach the tag's hosts. */
     Supplier<Duration> tagDelays = () -> Duration.ZERO;
 
+    /** The tags that have more hosts than the response to a watch can hold. */
+    Predicate<String> isOversized = tag -> false;
+
     /** Draw how long a response of the catalog, or of a watch, is on its way. */
     Supplier<Duration> catalogLag = () -> Duration.ZERO;
 
@@ -98,6 +114,15 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
 
     int withdrawnReads;
 
+    /** Whether the node cannot say which hosts no longer match, like a node of the previous release. */
+    boolean ignoresTargets;
+
+    private OntologyFile ontologyFile = TestShop.ontology("");
+    private Ontology ontology = parse(ontologyFile);
+
+    /** The newest record of each host that has ever registered. */
+    private final Map<Integer, ListedInstance> lastRecords = new TreeMap<>();
+
     private final Map<String, Map<Integer, Instance>> inCatalog = new HashMap<>();
     private final Map<String, Map<Integer, Instance>> postings = new HashMap<>();
 
@@ -110,6 +135,45 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
     InMemoryNamespace(SteppedTimer timer) {
         super(1, new InMemoryRegistry(timer), timer, new SplittableRandom(1));
         this.timer = timer;
+    }
+
+    /** Replaces the only ontology. */
+    void upload(String turtle) {
+        ontologyFile = TestShop.ontology(turtle);
+        ontology = parse(ontologyFile);
+    }
+
+    private static Ontology parse(OntologyFile file) {
+        return new OntologyParser().parse(file.iri(), file.format(), file.document());
+    }
+
+    private OntologyInfo ontologyInfo() {
+        return new OntologyInfo(
+                ontology.iri(),
+                ontology.contentHash(),
+                1,
+                ontology.triples(),
+                0,
+                0,
+                ontology.documentBytes(),
+                Optional.empty());
+    }
+
+    @Override
+    public CompletionStage<NodeStatus> status(CallContext context) {
+        return super.status(context)
+                .thenApply(status -> new NodeStatus(
+                        status.id(),
+                        status.version(),
+                        status.ready(),
+                        status.replicas(),
+                        status.tags(),
+                        status.instances(),
+                        TermClosure.versionOf(List.of(ontology), OntologyScope.EVERYTHING),
+                        status.uptime(),
+                        status.clusterId(),
+                        status.voters(),
+                        status.hasMajority()));
     }
 
     void register(int port, String... tags) {
@@ -125,7 +189,17 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
         failing.remove(port);
         List<String> spellings =
                 Stream.of(tags).map(tag -> Tag.parse(tag).spelling()).toList();
-        ListedInstance host = new ListedInstance(instance, spellings, false, Optional.empty());
+        ListedInstance host = new ListedInstance(
+                instance,
+                spellings,
+                false,
+                Optional.empty(),
+                0,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+        lastRecords.put(port, host);
         spread(port, records.put(port, host));
         spread(port, host);
     }
@@ -205,6 +279,17 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
     public SemanticNode semantics() {
         return new ChangingNode(timer) {
             @Override
+            public CompletionStage<List<OntologyInfo>> listOntologies(CallContext context) {
+                return respond(() -> List.of(ontologyInfo()));
+            }
+
+            @Override
+            public CompletionStage<OntologyDocument> getOntology(Iri iri, int bytesMax, CallContext context) {
+                return respond(
+                        () -> new OntologyDocument(ontologyInfo(), ontologyFile.document(), ontologyFile.mediaType()));
+            }
+
+            @Override
             public CompletionStage<WatchUpdate> watch(
                     LookupQuery<?> target,
                     Optional<String> token,
@@ -212,6 +297,11 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
                     Duration wait,
                     CallContext context) {
                 List<String> tags = ((LookupQuery.Tagged) target).tags();
+                if (tags.stream().anyMatch(isOversized)) {
+                    return respond(() -> tags).thenApply(asked -> {
+                        throw new InvalidArgument("target.serviceTags", "response would exceed this node's limit");
+                    });
+                }
                 return tagDiscover(tags, context)
                         .thenCompose(peers -> delay(peers, watchLag.get()))
                         .thenApply(peers -> {
@@ -272,7 +362,7 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
         return respond(() -> new InstancesPage(
                 records.values().stream()
                         .filter(host ->
-                                !lacksRecords && ids.contains(host.instance().id()))
+                                !lacksRecords && ids.contains(host.instance().id()) && isVisible(host, context))
                         .map(host -> new ListedInstance(
                                 host.instance(),
                                 host.tags().stream()
@@ -280,6 +370,11 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
                                                 tag.contains(context.token().orElse("")))
                                         .toList(),
                                 false,
+                                Optional.empty(),
+                                0,
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
                                 Optional.empty()))
                         .toList(),
                 Optional.empty(),
@@ -287,13 +382,46 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
     }
 
     @Override
+    public CompletionStage<Boolean> isDisplaced(Instance host, Duration sinceRefusal, CallContext context) {
+        return respond(() -> false);
+    }
+
+    @Override
     public CompletionStage<List<InstanceId>> withdrawn(
             List<InstanceId> ids, boolean ignoresChecks, CallContext context) {
         withdrawnReads++;
-        return respond(() -> Stream.concat(withdrawn.stream(), failing.stream().filter(port -> !ignoresChecks))
-                .map(port -> SimulatedClient.instance("pay", port).id())
-                .filter(ids::contains)
-                .toList());
+        return respond(() -> {
+            Stream<Integer> hidden = ignoresChecks
+                    ? records.values().stream()
+                            .filter(host -> !ignoresTargets && !isVisible(host, context))
+                            .map(host -> host.instance().port())
+                    : failing.stream();
+            return Stream.concat(withdrawn.stream(), hidden)
+                    .map(port -> SimulatedClient.instance("pay", port).id())
+                    .filter(ids::contains)
+                    .toList();
+        });
+    }
+
+    private static boolean isVisible(ListedInstance host, CallContext context) {
+        return context.token()
+                .map(text -> host.tags().stream().anyMatch(tag -> tag.contains(text)))
+                .orElse(true);
+    }
+
+    @Override
+    public CompletionStage<List<InstanceId>> unqualified(
+            List<InstanceId> ids, LookupQuery<?> target, Map<InstanceId, String> listedUnder, CallContext context) {
+        List<String> tags = ((LookupQuery.Tagged) target)
+                .tags().stream().map(tag -> Tag.parse(tag).spelling()).toList();
+        return withdrawn(ids, /* ignoresChecks= */ true, context)
+                .thenApply(gone -> Stream.concat(
+                                gone.stream(),
+                                lastRecords.values().stream()
+                                        .filter(host -> !ignoresTargets && Collections.disjoint(host.tags(), tags))
+                                        .map(host -> host.instance().id())
+                                        .filter(ids::contains))
+                        .toList());
     }
 
     @Override

@@ -151,13 +151,14 @@ final class OracleSimulationTest {
         }
     }
 
-    /** Rows are stored after four runs, so the later values are answered from them. */
+    /** Rows are stored after four runs, so the later values are answered from them. The last ones also vary the currency. */
     private void checkCopy() {
         followed.forEach((asked, live) -> {
             check("a repeated value", asked, answer(live).matches());
             String currency = market.currency();
-            for (int other = 0; other < 7; other++) {
-                Asked next = new Asked(asked.where(), currency, ":p" + other % 5, asked.limit());
+            for (int other = 0; other < 12; other++) {
+                Asked next = new Asked(
+                        asked.where(), other < 7 ? currency : market.currency(), ":p" + other % 5, asked.limit());
                 // In an outage, a query without a known host has no answer.
                 check(
                         "a new value",

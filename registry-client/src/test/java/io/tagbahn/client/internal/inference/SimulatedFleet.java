@@ -26,6 +26,28 @@ final class SimulatedFleet {
 
     static final int KEYS = 8;
 
+    /** The hosts of the first key have this tag. */
+    static final String TAG = TestShop.NS + "first-key";
+
+    /** Within this time, a copy has fetched new ontologies. */
+    static final Duration ONTOLOGY_POLL = Duration.ofSeconds(3);
+
+    private static final int AUDITOR_PORT = 50_000;
+    private static final String CLASSES = ":shard0 a owl:Class . :payment a owl:Class . ";
+    private static final String GUEST_AXIOMS = CLASSES + ":guest-card rdfs:subClassOf :payment, :shard0 . ";
+
+    /** How a host stops qualifying while it keeps running. */
+    enum Disqualification {
+        /** It registers other tags. */
+        TAGS,
+        /** Another host states that its provider's licence is revoked. */
+        STATEMENT,
+        /** The ontology states that its provider is suspended. */
+        SUSPENSION,
+        /** The ontology no longer places its provider's type under any concept. */
+        HIERARCHY
+    }
+
     /** Where a provider states its range and its fee. */
     enum Form {
         /** In its description, about itself. */
@@ -42,13 +64,18 @@ final class SimulatedFleet {
 
         /** Each key also has a name and a concept. */
         String[] tags() {
-            String concepts =
-                    IntStream.range(from, to).mapToObj(key -> ", :shard" + key).collect(Collectors.joining());
-            String turtle = ":%s a :card%s ; %s :from %s ; :to %s ; :fee %s ."
-                    .formatted(provider, concepts, form == Form.OWNED ? "" : ":offers :offer . :offer", from, to, fee);
+            String types = provider.startsWith("guest")
+                    ? ":guest-card ; :licence :licence-" + provider
+                    : IntStream.range(from, to)
+                            .mapToObj(key -> ", :shard" + key)
+                            .collect(Collectors.joining("", ":card", ""));
+            String turtle = ":%s a %s ; %s :from %s ; :to %s ; :fee %s ."
+                    .formatted(provider, types, form == Form.OWNED ? "" : ":offers :offer . :offer", from, to, fee);
             return Stream.concat(
                             Stream.of(TestShop.describe(turtle)),
-                            IntStream.range(from, to).mapToObj(key -> key == 0 ? "pay" : "shard" + key))
+                            IntStream.range(from, to)
+                                    .boxed()
+                                    .flatMap(key -> key == 0 ? Stream.of("pay", TAG) : Stream.of("shard" + key)))
                     .toArray(String[]::new);
         }
     }
@@ -60,6 +87,9 @@ final class SimulatedFleet {
         final long fromNanos;
         long untilNanos = Long.MAX_VALUE;
         boolean hasCrashed;
+        /** Whether the process has kept running after it stopped qualifying. */
+        boolean isDisqualified;
+
         /** Until when the registry has last hidden the process, although it was serving. */
         long hiddenUntilNanos;
 
@@ -84,6 +114,12 @@ final class SimulatedFleet {
     /** Within this time, the client has read a change. */
     Duration settling = Duration.ZERO;
 
+    /** Those that concern the caller. */
+    List<Disqualification> disqualifications = List.of();
+
+    /** Whether the caller can only learn the new tags of a host while that is registered. */
+    boolean readsOnlyPresentRecords;
+
     private int ports;
     private int versions;
 
@@ -92,6 +128,7 @@ final class SimulatedFleet {
         this.timer = timer;
         this.node = node;
         this.random = random;
+        node.upload(GUEST_AXIOMS);
         deploy(newOffer("left", 0, KEYS / 2));
         deploy(newOffer("right", KEYS / 2, KEYS));
         if (random.nextInt(3) == 0) {
@@ -107,7 +144,7 @@ final class SimulatedFleet {
     void change() {
         Life life = running().get(random.nextInt(running().size()));
         Offer offer = life.offer;
-        switch (random.nextInt(11)) {
+        switch (random.nextInt(disqualifications.isEmpty() ? 11 : 14)) {
             case 0 -> split(offer);
             case 1 -> merge(offer);
             case 2 -> rollBack(life);
@@ -125,7 +162,8 @@ final class SimulatedFleet {
             case 6 -> hide(running(), node::failCheck);
             case 7 -> hide(random.nextBoolean() ? running() : someOf(offer), node::remove);
             case 8 -> crashAndRepair(List.of(life));
-            default -> replace(List.of(offer), List.of(nextVersion(offer)));
+            case 9, 10 -> replace(List.of(offer), List.of(nextVersion(offer)));
+            default -> disqualifyGuest();
         }
         pause(4_000);
     }
@@ -179,12 +217,7 @@ final class SimulatedFleet {
     /** Hosts keep serving, but fail a wrong check or lose their leases, one after another. One of them may then leave for good. */
     private void hide(List<Life> lives, IntConsumer how) {
         timer.run(settling);
-        for (Life life : lives) {
-            log.add(timer.getAsLong() / 1_000_000 + " " + life.port + " is hidden");
-            life.hiddenUntilNanos = Long.MAX_VALUE;
-            how.accept(life.port);
-            pause(1 + 4_000 / lives.size());
-        }
+        vanish(lives, how);
         pause(6_000);
         Life last = lives.get(lives.size() - 1);
         if (random.nextBoolean()) {
@@ -193,6 +226,19 @@ final class SimulatedFleet {
             node.remove(last.port);
         }
         pause(6_000);
+        reveal(lives);
+    }
+
+    private void vanish(List<Life> lives, IntConsumer how) {
+        for (Life life : lives) {
+            log.add(timer.getAsLong() / 1_000_000 + " " + life.port + " is hidden");
+            life.hiddenUntilNanos = Long.MAX_VALUE;
+            how.accept(life.port);
+            pause(1 + 4_000 / lives.size());
+        }
+    }
+
+    private void reveal(List<Life> lives) {
         for (Life life : lives) {
             life.hiddenUntilNanos = timer.getAsLong();
             if (life.covers(timer.getAsLong())) {
@@ -200,6 +246,57 @@ final class SimulatedFleet {
             } else {
                 start(++ports, life.offer);
             }
+        }
+    }
+
+    /** The cheapest provider stops qualifying just before or just after its host vanishes. All other hosts vanish too, earlier or later. */
+    private void disqualifyGuest() {
+        List<Life> others = running();
+        Life guest = start(++ports, new Offer("guest" + ++versions, 0, KEYS, 0, form));
+        timer.run(settling.plus(ONTOLOGY_POLL));
+        Disqualification how = disqualifications.get(random.nextInt(disqualifications.size()));
+        boolean expires = random.nextBoolean() && !(how == Disqualification.TAGS && node.ignoresTargets);
+        IntConsumer vanishing = expires ? node::remove : node::failCheck;
+        // A wait for the caller could outlast the grace period of the hosts that vanish earlier.
+        boolean waitsForCaller = how == Disqualification.TAGS && expires && readsOnlyPresentRecords;
+        int earlier = waitsForCaller ? 0 : random.nextInt(others.size() + 1);
+        vanish(others.subList(0, earlier), vanishing);
+        if (random.nextBoolean()) {
+            disqualify(guest, how);
+            pause(2_000);
+            if (waitsForCaller) {
+                timer.run(settling);
+            }
+            vanish(List.of(guest), vanishing);
+        } else {
+            vanish(List.of(guest), vanishing);
+            disqualify(guest, how);
+            if (how == Disqualification.TAGS && !expires) {
+                node.failCheck(guest.port);
+            }
+        }
+        vanish(others.subList(earlier, others.size()), vanishing);
+        timer.run(Duration.ofSeconds(10));
+        reveal(others);
+        guest.hiddenUntilNanos = timer.getAsLong();
+        node.withdrawn.add(guest.port);
+        node.remove(guest.port);
+        timer.run(settling);
+        node.remove(AUDITOR_PORT);
+        node.upload(GUEST_AXIOMS);
+        timer.run(settling.plus(ONTOLOGY_POLL));
+    }
+
+    private void disqualify(Life life, Disqualification how) {
+        end(life, "is disqualified by " + how);
+        life.isDisqualified = true;
+        String provider = life.offer.provider();
+        switch (how) {
+            case TAGS -> node.register(life.port, "retired");
+            case STATEMENT ->
+                node.register("auditor", AUDITOR_PORT, TestShop.fact(":licence-" + provider + " :revoked :yes"));
+            case SUSPENSION -> node.upload(GUEST_AXIOMS + ":" + provider + " :suspended :yes .");
+            case HIERARCHY -> node.upload(CLASSES);
         }
     }
 

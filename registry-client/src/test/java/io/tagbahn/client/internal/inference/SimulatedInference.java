@@ -205,6 +205,11 @@ final class SimulatedInference implements ClientContext {
     }
 
     @Override
+    public String sharedSecret() {
+        return "";
+    }
+
+    @Override
     public RegistryCalls calls() {
         return polling.calls();
     }

@@ -10,7 +10,7 @@ import io.tagbahn.client.TestShop;
 import io.tagbahn.client.VirtualTimeClient;
 import io.tagbahn.client.calls.Caller;
 import io.tagbahn.client.calls.Idempotency;
-import io.tagbahn.client.calls.VirtualTimeCallers;
+import io.tagbahn.client.internal.calls.VirtualTimeCallers;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.semantics.SparqlSelector;
 import java.math.BigDecimal;

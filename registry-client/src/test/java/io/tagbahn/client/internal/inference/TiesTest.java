@@ -5,8 +5,8 @@ import static io.tagbahn.client.TestShop.cheapest;
 import static io.tagbahn.client.TestShop.ports;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.client.Ranking;
 import io.tagbahn.client.TestShop;
+import io.tagbahn.client.internal.hosts.Ranking;
 import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;

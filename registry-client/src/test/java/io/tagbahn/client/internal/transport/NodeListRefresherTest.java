@@ -55,7 +55,8 @@ class NodeListRefresherTest {
 
     private void join(int number, MemberState state, Locality place) {
         leave(number);
-        members.add(new Member("node-" + number, node(number).address(), state, 1, place, OptionalDouble.empty()));
+        members.add(new Member(
+                "node-" + number, node(number).address(), state, 1, place, OptionalDouble.empty(), Optional.empty()));
     }
 
     private void leave(int number) {

@@ -14,6 +14,7 @@ import io.tagbahn.text.Plural;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -77,7 +78,7 @@ public final class TokenTable {
      * @throws Overloaded if there is none
      */
     public void checkRoomFor(Token token) {
-        long bytes = current.all().stream().mapToLong(TokenTable::bytesOf).sum();
+        long bytes = bytesOf(current.all()) - bytesOf(current.evictable(clock.instant()));
         if (bytes + bytesOf(token) > HeapShare.TOKENS.bytesMax()) {
             throw new Overloaded(
                     "tokens would exceed their limit of " + HeapShare.TOKENS.describe()
@@ -85,6 +86,24 @@ public final class TokenTable {
                     Signal.STOP,
                     Optional.empty());
         }
+    }
+
+    /** Forgets old revocations only as far as the limits require. */
+    private TokenSet withinLimits(TokenSet tokens, Instant now) {
+        List<Token> evicted = new ArrayList<>();
+        long bytes = bytesOf(tokens.all());
+        for (Token token : tokens.evictable(now)) {
+            if (tokens.size() - evicted.size() <= tokensMax && bytes <= HeapShare.TOKENS.bytesMax()) {
+                break;
+            }
+            evicted.add(token);
+            bytes -= bytesOf(token);
+        }
+        return tokens.without(evicted);
+    }
+
+    private static long bytesOf(Collection<Token> tokens) {
+        return tokens.stream().mapToLong(TokenTable::bytesOf).sum();
     }
 
     private static long bytesOf(Token token) {
@@ -107,10 +126,11 @@ public final class TokenTable {
     private synchronized CompletionStage<Boolean> store(Collection<Token> tokens) {
         Instant now = clock.instant();
         TokenSet before = current;
-        TokenSet next = before.with(tokens.stream()
+        TokenSet merged = before.with(tokens.stream()
                         .filter(token -> !TokenSet.isPurgeable(token, now))
                         .toList())
                 .purge(now);
+        TokenSet next = withinLimits(merged, now);
         if (next.size() > tokensMax && next.size() > before.size()) {
             return CompletableFuture.failedFuture(new Overloaded(
                     "this node has " + before.size() + " tokens and the limit is " + tokensMax
@@ -118,7 +138,9 @@ public final class TokenTable {
                     Signal.STOP,
                     Optional.empty()));
         }
-        if (next == before && (tokens.isEmpty() || saved.getNow(false))) {
+        // A node with more room keeps offering the revocations that this one has evicted.
+        boolean isUnchanged = next == before || (next != merged && next.digest().equals(before.digest()));
+        if (isUnchanged && (tokens.isEmpty() || saved.getNow(false))) {
             return CompletableFuture.completedFuture(true);
         }
         current = next;

@@ -11,8 +11,8 @@ import io.tagbahn.model.Origin;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.SelectionReport;
+import io.tagbahn.semantics.internal.SelectionReport;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.CallerIdentity;
@@ -77,7 +77,7 @@ public final class CallerRecord {
             Access access,
             Namespaces namespaces,
             Supplier<Cluster> cluster,
-            Supplier<Closure> closure,
+            Supplier<TermClosure> closure,
             LongSupplier ticker,
             LongConsumer deadlineCheck) {}
 
@@ -287,7 +287,7 @@ public final class CallerRecord {
             Set<Namespace> namespaces,
             OptionalLong sinceMillis,
             List<RegistrationView> instances,
-            Closure closure,
+            TermClosure closure,
             long deadlineNanos) {
         return concerning(namespaces, sinceMillis, new ConcernedQueries(instances, List.of(), closure), deadlineNanos);
     }

@@ -9,9 +9,9 @@ import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Scope;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.PatternTerms;
-import io.tagbahn.semantics.description.OwnedIri;
+import io.tagbahn.semantics.internal.PatternTerms;
+import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.description.OwnedIri;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
@@ -26,8 +26,10 @@ import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.protocol.RecordFilter;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,12 +71,12 @@ final class CallerReplay {
     private record Result(List<Group> returned, List<Group> called) {}
 
     private final CallerRecord record;
-    private final Closure closure;
+    private final TermClosure closure;
     private final Replay replay;
     private final Map<Request, Result> results = new HashMap<>();
 
     /** @param rows at least one for each query that will be asked */
-    CallerReplay(CallerRecord record, Closure closure, List<RecordedLookup> rows) {
+    CallerReplay(CallerRecord record, TermClosure closure, List<RecordedLookup> rows) {
         this.record = record;
         this.closure = closure;
         this.replay = new Replay(rows.stream().map(RecordedLookup::query).toList());
@@ -180,6 +182,32 @@ final class CallerReplay {
     List<Group> returned(Asked asked, Set<Standing> standings) {
         return results.computeIfAbsent(new Request(asked, standings), this::lookUp)
                 .returned();
+    }
+
+    /**
+     * Returns those of the called groups whose provider a selector has ranked first. A report lists its tags in rank order, but
+     * a row that is shared among many values has no order.
+     */
+    List<Group> firstChoice(Asked asked, List<Group> called) {
+        if (called.isEmpty()
+                || !(asked.topic().query().base() instanceof RecordedQuery.Inferred inferred)
+                || !inferred.report().question().isRanked()) {
+            return List.of();
+        }
+        Namespace namespace = called.getFirst().namespace();
+        Principal holder = holder(asked, namespace);
+        Set<Group> candidates = Collections.newSetFromMap(new IdentityHashMap<>());
+        candidates.addAll(called);
+        for (String entry : inferred.report().tags()) {
+            List<Group> best = replay.reported(entry, namespace, closure, holder)
+                    .mapToObj(replay::group)
+                    .filter(candidates::contains)
+                    .toList();
+            if (!best.isEmpty()) {
+                return best;
+            }
+        }
+        return List.of();
     }
 
     /** Returns the groups of any standing that a query matches in one namespace. */

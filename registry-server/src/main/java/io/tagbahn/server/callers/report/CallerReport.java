@@ -16,8 +16,8 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Origin;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.Concepts;
+import io.tagbahn.semantics.internal.Concepts;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.CallerIdentity;
@@ -74,15 +74,30 @@ final class CallerReport {
      *
      * @param unmet whether the query has had instances and has none now, whether or not a caller misses them
      */
-    private record Answer(String query, Set<String> services, Set<String> unavailable, boolean unmet) {}
+    private record Answer(
+            String query, Set<String> services, Set<String> unavailable, boolean unmet, Set<String> firstChoice) {}
 
     private record RowKey(
             String caller, String query, Origin.Api api, Namespace namespace, boolean interactive, boolean monitor) {}
 
-    /** @param isNewcomerDemand see {@link NewcomerDemand} */
-    private record Line(RowKey key, Answer answer, RecordedLookup lookup, boolean isNewcomerDemand) {
+    /**
+     * @param isNewcomerDemand see {@link NewcomerDemand}
+     * @param hasUnmetRow whether any of the merged rows is unmet by itself
+     */
+    private record Line(
+            RowKey key, Answer answer, RecordedLookup lookup, boolean isNewcomerDemand, boolean hasUnmetRow) {
+        Line(RowKey key, Answer answer, RecordedLookup lookup, boolean isNewcomerDemand) {
+            this(key, answer, lookup, isNewcomerDemand, isUnmet(key, answer, lookup, isNewcomerDemand));
+        }
 
+        /** Hidden values share a line but not a history, so one that finds instances says nothing about the others. */
         boolean isUnmet() {
+            boolean hidesValues = lookup.query() instanceof RecordedQuery.Inferred inferred
+                    && inferred.report().question().hidesValues();
+            return hidesValues ? hasUnmetRow : isUnmet(key, answer, lookup, isNewcomerDemand);
+        }
+
+        private static boolean isUnmet(RowKey key, Answer answer, RecordedLookup lookup, boolean isNewcomerDemand) {
             // Only its caller can update a report, and a person may never ask again.
             boolean isTrial = key.interactive() && lookup.query() instanceof RecordedQuery.Inferred;
             return answer.unmet()
@@ -98,8 +113,14 @@ final class CallerReport {
                             answer.query(),
                             union(answer.services(), other.answer.services()),
                             union(answer.unavailable(), other.answer.unavailable()),
-                            answer.unmet() || other.answer.unmet());
-            return new Line(key, both, lookup.merge(other.lookup), isNewcomerDemand || other.isNewcomerDemand);
+                            answer.unmet() || other.answer.unmet(),
+                            union(answer.firstChoice(), other.answer.firstChoice()));
+            return new Line(
+                    key,
+                    both,
+                    lookup.merge(other.lookup),
+                    isNewcomerDemand || other.isNewcomerDemand,
+                    hasUnmetRow || other.hasUnmetRow);
         }
     }
 
@@ -108,7 +129,7 @@ final class CallerReport {
     private final RegistrationFilter visibility;
     private final CallersQuery selection;
     private final long bytesMax;
-    private final Closure closure;
+    private final TermClosure closure;
     private final Optional<Iri> concept;
     private final Set<InstanceId> without;
 
@@ -147,7 +168,7 @@ final class CallerReport {
         }
     }
 
-    Closure closure() {
+    TermClosure closure() {
         return closure;
     }
 
@@ -342,7 +363,8 @@ final class CallerReport {
                 line.isUnmet(),
                 line.key().interactive(),
                 line.key().monitor(),
-                line.lookup().query() instanceof RecordedQuery.Inferred);
+                line.lookup().query() instanceof RecordedQuery.Inferred,
+                answer.firstChoice().stream().filter(services::contains).toList());
     }
 
     /** Shortens a sorted set, but keeps the service that the reader has asked about. */
@@ -380,12 +402,13 @@ final class CallerReport {
         if (selection.unmet() && !unmet) {
             return Optional.empty();
         }
-        return shown(topic, found, matched, unmet);
+        return shown(topic, found, replay.firstChoice(asked, found), matched, unmet);
     }
 
     // ------------------------------------------------------------ what the reader sees
 
-    private Optional<Answer> shown(Topic topic, List<Group> found, List<Group> matched, boolean unmet) {
+    private Optional<Answer> shown(
+            Topic topic, List<Group> found, List<Group> best, List<Group> matched, boolean unmet) {
         RecordedQuery query = topic.query();
         Principal there = reader.in(topic.namespaces().get(0));
         boolean isOwn = there.namespace().equals(reader.namespace());
@@ -394,6 +417,8 @@ final class CallerReport {
         List<Group> groups = matched.stream().filter(isShown).toList();
         Set<String> services = new TreeSet<>();
         found.stream().filter(isShown).forEach(group -> services.add(group.service()));
+        Set<String> firstChoice = new TreeSet<>();
+        best.stream().filter(isShown).forEach(group -> firstChoice.add(group.service()));
         Set<String> unavailable = new TreeSet<>();
         groups.forEach(group -> unavailable.add(group.service()));
         if (unmet && topic.namespaces().contains(reader.namespace())) {
@@ -424,7 +449,11 @@ final class CallerReport {
                         && concept.map(wanted -> isOfConcept(query, groups, wanted))
                                 .orElse(true)
                 ? Optional.of(new Answer(
-                        new QueryText(closure.concepts(), showsTerm).of(query), services, unavailable, unmet))
+                        new QueryText(closure.concepts(), showsTerm).of(query),
+                        services,
+                        unavailable,
+                        unmet,
+                        firstChoice))
                 : Optional.empty();
     }
 

@@ -5,8 +5,8 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.PatternTerms;
+import io.tagbahn.semantics.internal.PatternTerms;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
@@ -29,11 +29,11 @@ final class ConcernedQueries {
     private final List<RegistrationView> instances;
     private final Set<Integer> serviceDigests;
     private final Set<Integer> nameDigests;
-    private final Closure closure;
+    private final TermClosure closure;
     private final PatternTerms terms;
 
     /** @param services those whose callers count even if no instance is left */
-    ConcernedQueries(List<RegistrationView> instances, List<String> services, Closure closure) {
+    ConcernedQueries(List<RegistrationView> instances, List<String> services, TermClosure closure) {
         this.instances = instances;
         this.closure = closure;
         this.terms = new PatternTerms(closure);

@@ -12,11 +12,11 @@ import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Term;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.HostGroup;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.PatternTerms;
-import io.tagbahn.semantics.PlainNames;
+import io.tagbahn.semantics.internal.HostGroup;
+import io.tagbahn.semantics.internal.PatternTerms;
+import io.tagbahn.semantics.internal.PlainNames;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.inference.MeaningSince;
@@ -37,13 +37,13 @@ import java.util.stream.Stream;
  */
 final class FindableRecords {
 
-    private final Closure closure;
+    private final TermClosure closure;
     private final PatternTerms terms;
     private final RecordFilter.Builder filter;
     private final Set<MatchQuery> added = new HashSet<>();
 
     /** @param terms those of the closure */
-    FindableRecords(Namespace namespace, Closure closure, PatternTerms terms) {
+    FindableRecords(Namespace namespace, TermClosure closure, PatternTerms terms) {
         this.closure = closure;
         this.terms = terms;
         this.filter = new RecordFilter.Builder(namespace);
@@ -73,26 +73,22 @@ final class FindableRecords {
         if (filter.selectsAll()) {
             return;
         }
-        if (query instanceof RecordedQuery.Entries exact) {
-            exact.entries().forEach(filter::addEntry);
-        } else if (query instanceof RecordedQuery.Service service) {
-            filter.addService(service.name());
-        } else if (query instanceof RecordedQuery.Semantic semantic) {
-            addSemantic(semantic.query());
-        } else if (query instanceof RecordedQuery.Inferred inferred) {
-            inferred.report().tags().forEach(entry -> filter.addEntry(HostGroup.Condition.tagIn(entry)));
-            inferred.report().question().concept().ifPresent(this::addMatches);
-        } else if (query instanceof RecordedQuery.Compound compound) {
-            addCompound(compound.query(), row.lastFound());
-        } else if (query instanceof RecordedQuery.DnsLabel dns) {
-            dns.resolve(closure.concepts()).ifPresent(this::addMatches);
-        } else if (query instanceof RecordedQuery.ConsulName consul) {
-            addServiceAndConcept(consul.name());
-        } else if (query instanceof RecordedQuery.EurekaVip vip) {
-            addServiceAndConcept(vip.name());
-            addVirtualAddress(vip.name());
-        } else {
-            filter.addAll();
+        switch (query) {
+            case RecordedQuery.Entries exact -> exact.entries().forEach(filter::addEntry);
+            case RecordedQuery.Service service -> filter.addService(service.name());
+            case RecordedQuery.Semantic semantic -> addSemantic(semantic.query());
+            case RecordedQuery.Inferred inferred -> {
+                inferred.report().tags().forEach(entry -> filter.addEntry(HostGroup.Condition.tagIn(entry)));
+                inferred.report().question().concept().ifPresent(this::addMatches);
+            }
+            case RecordedQuery.Compound compound -> addCompound(compound.query(), row.lastFound());
+            case RecordedQuery.DnsLabel dns -> dns.resolve(closure.concepts()).ifPresent(this::addMatches);
+            case RecordedQuery.ConsulName consul -> addServiceAndConcept(consul.name());
+            case RecordedQuery.EurekaVip vip -> {
+                addServiceAndConcept(vip.name());
+                addVirtualAddress(vip.name());
+            }
+            default -> filter.addAll();
         }
     }
 

@@ -3,7 +3,7 @@ package io.tagbahn.server.callers.report;
 
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
@@ -26,7 +26,7 @@ final class OpenQueries {
     private static final Optional<RecordFilter> NOTHING = new RecordFilter.Builder(Namespace.DEFAULT).build();
 
     private final CallerRecord record;
-    private final Closure closure;
+    private final TermClosure closure;
     private final Runnable checkDeadline;
     private final List<RegistrationView> read = new ArrayList<>();
     private List<RecordedLookup> open;
@@ -36,7 +36,7 @@ final class OpenQueries {
     private int examined;
 
     /** @param rows one for each query; those of whole listings are never unmet */
-    OpenQueries(CallerRecord record, Closure closure, List<RecordedLookup> rows, Runnable checkDeadline) {
+    OpenQueries(CallerRecord record, TermClosure closure, List<RecordedLookup> rows, Runnable checkDeadline) {
         this.record = record;
         this.closure = closure;
         this.checkDeadline = checkDeadline;

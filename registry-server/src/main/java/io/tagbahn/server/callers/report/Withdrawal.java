@@ -15,10 +15,10 @@ import io.tagbahn.model.Origin.Family;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.StoreKeys;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.SelectionReport;
-import io.tagbahn.semantics.description.JudgedDescriptions;
-import io.tagbahn.semantics.description.OwnedIri;
+import io.tagbahn.semantics.internal.SelectionReport;
+import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.description.JudgedDescriptions;
+import io.tagbahn.semantics.internal.description.OwnedIri;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.CallerIdentity;
@@ -106,7 +106,7 @@ public final class Withdrawal {
 
     private final CallerRecord record;
     private final Principal reader;
-    private final Closure closure;
+    private final TermClosure closure;
     private final SafetyRule rule;
     private final InstanceChange.Action action;
     private final Set<InstanceId> targets;
@@ -413,6 +413,7 @@ public final class Withdrawal {
                 false,
                 false,
                 false,
-                row.query() instanceof RecordedQuery.Inferred);
+                row.query() instanceof RecordedQuery.Inferred,
+                List.of());
     }
 }

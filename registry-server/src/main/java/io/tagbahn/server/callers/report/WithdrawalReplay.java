@@ -6,7 +6,7 @@ import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Origin.Family;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay.Group;
@@ -44,7 +44,8 @@ final class WithdrawalReplay {
     /** The families of the addresses in each group that leaves or remains. A host name has none. */
     private final Map<Group, Set<Family>> families = new HashMap<>();
 
-    WithdrawalReplay(CallerRecord record, Closure closure, List<RecordedLookup> rows, InstanceChange.Action action) {
+    WithdrawalReplay(
+            CallerRecord record, TermClosure closure, List<RecordedLookup> rows, InstanceChange.Action action) {
         this.action = action;
         this.before = new CallerReplay(record, closure, rows);
         this.after = new CallerReplay(record, closure, rows);

@@ -10,6 +10,7 @@ import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.Isolation;
 import io.tagbahn.server.cluster.view.LinkReport;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
@@ -74,6 +75,7 @@ public final class Ownership {
     private volatile OwnershipState state;
     private volatile boolean closed;
     private volatile boolean missingWrites;
+    private volatile Isolation isolation = Isolation.NONE;
     private volatile OptionalLong lastWithdrawalNanos = OptionalLong.empty();
 
     /** Whether requests from before the end of a pause may still be in {@link CatchUpTracker#hold}. */
@@ -100,6 +102,7 @@ public final class Ownership {
         this.freshness = new CatchUpTracker(this, config.peerTimeout(), timer, ticker);
         local.onRejection(droppedCopies::rejected);
         local.memory().restoresWhen(recovery::isIncomplete);
+        local.memory().inheritsWhen(() -> !state.bootstrapped() && !state.view().isJoining(self));
     }
 
     private List<ClusterMember> members() {
@@ -190,6 +193,14 @@ public final class Ownership {
     /** Returns true while this node serves although it cannot exchange writes with another. Its data is incomplete meanwhile. */
     public boolean isMissingWrites() {
         return missingWrites;
+    }
+
+    void setIsolation(Isolation latest) {
+        isolation = latest;
+    }
+
+    public Isolation isolation() {
+        return isolation;
     }
 
     /** Returns true if this node has joined, and has finished a state transfer since it was last paused or cut off. */

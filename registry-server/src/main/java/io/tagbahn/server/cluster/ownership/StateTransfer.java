@@ -211,7 +211,7 @@ public final class StateTransfer {
         private final Set<String> intact = ConcurrentHashMap.newKeySet();
         /** The nodes that had finished their own state transfer when they first responded. */
         private final Set<String> bootstrapped = ConcurrentHashMap.newKeySet();
-        /** The sources that have left instances to the second pass. Those of an earlier release never do. */
+        /** The sources that have left instances to the second pass. */
         private final Set<String> withDigests = ConcurrentHashMap.newKeySet();
         /** For each source, what its pages could confirm, by the complete rings that it reported with them. */
         private final Map<String, Map<List<Long>, Predicate<InstanceId>>> confirmations = new ConcurrentHashMap<>();
@@ -327,9 +327,7 @@ public final class StateTransfer {
         private CompletionStage<Void> copy(List<String> from, TransferScope.Pass pass) {
             Optional<Placement> ring = held.map(HeldShare::owners);
             TransferScope scope = new TransferScope(
-                    pass,
-                    ring.stream().mapToLong(ClusterView::hashOf).findFirst(),
-                    ring.isPresent() && ring.get().replicas() == Placement.ALL);
+                    pass, ring.stream().mapToLong(ClusterView::hashOf).findFirst());
             return forEach(from, (source, copied) -> copy(source, scope, ScanCursor.START, copied));
         }
 

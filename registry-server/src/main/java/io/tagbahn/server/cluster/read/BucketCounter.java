@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.read;
 
-import io.tagbahn.model.Host;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.view.ClusterView;
@@ -14,11 +15,11 @@ import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.InstanceGroup;
 import io.tagbahn.server.protocol.RecordHashes;
 import io.tagbahn.server.protocol.ReplicaStatus;
+import io.tagbahn.server.store.InstanceHealth;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.RegistrationStore;
 import io.tagbahn.server.store.Utf8;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,6 +27,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /** Builds this node's page of a cluster-wide count of instances. The page ends at the first bucket after it is full. */
 public final class BucketCounter implements LocalStore.BucketVisitor {
@@ -35,10 +39,25 @@ public final class BucketCounter implements LocalStore.BucketVisitor {
 
     private static final int TEXT_BYTES = 4;
 
-    private final ClusterView view;
+    /** All records. It is the same share in every view, so their counts outlast a change of the cluster. */
+    private record WholeShare() implements Predicate<InstanceId> {
+        @Override
+        public boolean test(InstanceId id) {
+            return true;
+        }
+    }
+
+    /** The records of which this node is the first home among the nodes asked. */
+    private record FirstHomeShare(ClusterView view, Set<String> among) implements Predicate<InstanceId> {
+        @Override
+        public boolean test(InstanceId id) {
+            return FirstHomes.isFirst(view.self(), id, view, among);
+        }
+    }
+
+    private final Predicate<InstanceId> share;
     private final Optional<Namespace> namespace;
     private final Grouping grouping;
-    private final Set<String> among;
     private final int firstBucket;
     private final int bytesMax;
     private final Map<InstanceGroup, GroupCount> groups = new HashMap<>();
@@ -73,10 +92,9 @@ public final class BucketCounter implements LocalStore.BucketVisitor {
             Set<String> among,
             int firstBucket,
             int bytesMax) {
-        this.view = view;
+        this.share = among.size() == 1 ? new WholeShare() : new FirstHomeShare(view, Set.copyOf(among));
         this.namespace = namespace;
         this.grouping = grouping;
-        this.among = among;
         this.firstBucket = firstBucket;
         this.bytesMax = bytesMax;
     }
@@ -111,9 +129,7 @@ public final class BucketCounter implements LocalStore.BucketVisitor {
     }
 
     private boolean isCountedHere(Instance instance, int hostHash) {
-        return grouping.counts(hostHash)
-                && !sharedHosts.contains(hostHash)
-                && (among.size() == 1 || FirstHomes.isFirst(view.self(), instance.id(), view, among));
+        return grouping.counts(hostHash) && !sharedHosts.contains(hostHash) && share.test(instance.id());
     }
 
     private void count(InstanceSnapshot stored) {
@@ -137,19 +153,44 @@ public final class BucketCounter implements LocalStore.BucketVisitor {
     }
 
     private static long bytesOf(InstanceGroup group) {
-        List<String> texts = new ArrayList<>(group.tags());
-        texts.addAll(group.classes());
-        texts.add(group.service());
-        group.host().map(Host::toString).ifPresent(texts::add);
-        group.importName().ifPresent(texts::add);
-        long sum = GROUP_BYTES;
+        return GROUP_BYTES
+                + bytesOf(group.service())
+                + bytesOf(group.tags())
+                + bytesOf(group.classes())
+                + group.host().map(host -> bytesOf(host.toString())).orElse(0L)
+                + group.importName().map(BucketCounter::bytesOf).orElse(0L);
+    }
+
+    private static long bytesOf(String text) {
+        return (long) TEXT_BYTES + Utf8.length(text);
+    }
+
+    private static long bytesOf(List<String> texts) {
+        long sum = 0;
         for (String text : texts) {
-            sum += TEXT_BYTES + Utf8.length(text);
+            sum += bytesOf(text);
         }
         return sum;
     }
 
-    public CountPage page(ReplicaStatus node) {
-        return new CountPage(node, groups, nextBucket);
+    /** Returns the page. The store keeps the counts by service, so they usually need no scan. */
+    public CompletionStage<CountPage> count(LocalStore local, ReplicaStatus node, long deadlineNanos) {
+        if (namespace.isEmpty() || grouping.kind() != Grouping.Kind.SERVICE || firstBucket > 0) {
+            return scan(local, node, deadlineNanos);
+        }
+        return local.write(deadlineNanos, (store, now) -> store.health().counts(namespace.get(), share))
+                .thenCompose(known -> known.filter(this::fitsOnePage)
+                        .<CompletionStage<CountPage>>map(
+                                all -> CompletableFuture.completedFuture(new CountPage(node, all, OptionalInt.empty())))
+                        .orElseGet(() -> scan(local, node, deadlineNanos)));
+    }
+
+    private boolean fitsOnePage(Map<InstanceGroup, GroupCount> counts) {
+        return (long) counts.size() * (GROUP_BYTES + TEXT_BYTES + ServiceName.BYTES_MAX) <= bytesMax
+                || counts.keySet().stream().mapToLong(BucketCounter::bytesOf).sum() <= bytesMax;
+    }
+
+    private CompletionStage<CountPage> scan(LocalStore local, ReplicaStatus node, long deadlineNanos) {
+        return local.walk(deadlineNanos, this).thenApply(done -> new CountPage(node, groups, nextBucket));
     }
 }

@@ -8,6 +8,7 @@ import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.Isolation;
 import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChange;
@@ -77,7 +78,7 @@ public final class CatalogReader {
         return new CatalogReader(context, executor, charsMax, log, Coverage.UNCOVERED);
     }
 
-    /** Returns a reader of the plain names of all namespaces. It takes no prefix, and gets tags too from an earlier release. */
+    /** Returns a reader of the plain names of all namespaces. It takes no prefix. */
     public CatalogReader names() {
         return new CatalogReader(context, executor, charsMax, ChangeLogs.Log.NAMES, worst);
     }
@@ -109,7 +110,7 @@ public final class CatalogReader {
     /** How much of their data the nodes of a position have, from best to worst. */
     public enum Coverage {
         COMPLETE,
-        /** Entries may be missing, but no other node has them either. See {@link #bestKnown}. */
+        /** Entries may be missing, but no node within reach has them either. See {@link #bestKnown} and {@link Isolation}. */
         BEST_KNOWN,
         /** The position has all nodes that responded, because they cover no ring. See {@link #bestEffort}. */
         UNCOVERED,
@@ -194,7 +195,13 @@ public final class CatalogReader {
         Map<String, CompletionStage<LoggedChanges>> calls = new ConcurrentHashMap<>();
         Function<Replica, CompletionStage<LoggedChanges>> endOfLog = replica ->
                 calls.computeIfAbsent(replica.id(), first -> changes(replica, Optional.empty(), 0, deadlineNanos));
-        return new ScatterGather<>(view, context.peers(), endOfLog, changes -> status(changes.node()), error -> false)
+        return new ScatterGather<>(
+                        view,
+                        context.ownership().isolation().unreached(),
+                        context.peers(),
+                        endOfLog,
+                        changes -> status(changes.node()),
+                        error -> false)
                 .send()
                 .thenCompose(responses -> {
                     Optional<Position> covering = covering(view, responses.counted());
@@ -248,7 +255,12 @@ public final class CatalogReader {
         return nodes.filter(node -> !node.completeRings().contains(ring.hash()))
                 .map(node -> isComplete(node, ring) ? Coverage.BEST_KNOWN : Coverage.PARTIAL)
                 .max(Comparator.naturalOrder())
-                .orElse(Coverage.COMPLETE);
+                .orElse(
+                        context.ownership()
+                                        .isolation()
+                                        .affects(source.position().nodes().keySet())
+                                ? Coverage.BEST_KNOWN
+                                : Coverage.COMPLETE);
     }
 
     /** After a change of the rings, a node that is no longer complete may be dropping entries instead of catching up. */

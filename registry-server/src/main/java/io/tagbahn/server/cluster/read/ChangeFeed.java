@@ -89,6 +89,7 @@ public final class ChangeFeed implements AutoCloseable {
      */
     public boolean mayDegrade(String ontologyVersion) {
         return mayDegrade(context.ownership().status())
+                || !context.ownership().isolation().isNone()
                 || follower.anyReports((status, version) -> mayDegrade(status)
                         || !(version.equals(OntologyVersion.UNKNOWN) || version.agreesWith(ontologyVersion)));
     }

@@ -4,6 +4,7 @@ package io.tagbahn.server.cluster.read;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.Isolation;
 import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.store.Utf8;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.concurrent.Executor;
 public final class EntryListing {
 
     private final ClusterView view;
+    private final Isolation isolation;
     private final Replicas peers;
     private final String prefix;
     private final Optional<String> after;
@@ -29,8 +31,15 @@ public final class EntryListing {
     private final long deadlineNanos;
 
     public EntryListing(
-            ClusterView view, Replicas peers, String prefix, Optional<String> after, int limit, long deadlineNanos) {
+            ClusterView view,
+            Isolation isolation,
+            Replicas peers,
+            String prefix,
+            Optional<String> after,
+            int limit,
+            long deadlineNanos) {
         this.view = view;
+        this.isolation = isolation;
         this.peers = peers;
         this.prefix = prefix;
         this.after = after;
@@ -41,12 +50,17 @@ public final class EntryListing {
     public CompletionStage<EntryPage> page(Executor executor) {
         return new ScatterGather<>(
                         view,
+                        isolation.unreached(),
                         peers,
                         replica -> replica.entries(prefix, after, limit, deadlineNanos),
                         EntryList::node,
                         error -> false)
                 .send()
-                .thenApplyAsync(responses -> merge(responses.counted().values(), responses.degradedReason()), executor);
+                .thenApplyAsync(responses -> merge(responses.counted().values(), reason(responses)), executor);
+    }
+
+    private DegradedReason reason(ScatterGather.Responses<EntryList> responses) {
+        return isolation.affects(responses.counted().keySet()) ? DegradedReason.INCOMPLETE : responses.degradedReason();
     }
 
     private EntryPage merge(Collection<EntryList> responses, DegradedReason reason) {
@@ -84,6 +98,7 @@ public final class EntryListing {
         return new EntryPage(page, more, reason);
     }
 
+    @SuppressWarnings("ReferenceEquality") // compares identities
     private static boolean endsEarly(Collection<EntryList> responses, List<String> entries) {
         return responses.stream().anyMatch(list -> list.more() && list.entries() == entries);
     }

@@ -8,6 +8,8 @@ import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.Isolation;
+import io.tagbahn.server.protocol.IsolationMarking;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,15 +28,22 @@ import java.util.function.Function;
  */
 final class FirstHomes {
 
-    /** @param failed the number of nodes that did not respond */
-    record Responses<A>(ClusterView view, List<A> all, int failed) {
+    /**
+     * @param failed the number of nodes that did not respond
+     * @param isolated whether the {@link Isolation} affects the responses
+     */
+    record Responses<A>(ClusterView view, List<A> all, int failed, boolean isolated) {
+
+        Responses<A> with(IsolationMarking marking) {
+            return new Responses<>(view, all, failed, isolated && marking == IsolationMarking.MARKED);
+        }
 
         DegradedReason degradedReason(Function<A, ReplicaStatus> statusOf) {
             // Joining members are not asked, although they form the current ring while no member is ready.
             long skipped = view.currentRing().ids().stream()
                     .filter(node -> view.isJoining(node) && !node.equals(view.self()))
                     .count();
-            boolean incomplete = failed + skipped >= view.homesWanted();
+            boolean incomplete = isolated || failed + skipped >= view.homesWanted();
             boolean expiryPaused = false;
             for (A response : all) {
                 ReplicaStatus node = statusOf.apply(response);
@@ -75,19 +84,21 @@ final class FirstHomes {
         ClusterView view = ownership.view();
         ReplicaStatus self = ownership.status();
         boolean hasAll = view.isStable()
+                && !ownership.isolation().affects(Set.of(view.self()))
                 && view.pendingRing().size() <= ClusterView.HOMES
                 && view.pendingRing().ids().contains(view.self())
                 && self.bootstrapped()
                 && self.completeRings().contains(view.hash());
         return hasAll
                 ? request.apply(peers.self(), Set.of(view.self()))
-                        .thenApply(response -> new Responses<>(view, List.of(response), 0))
+                        .thenApply(response -> new Responses<>(view, List.of(response), 0, false))
                 : ask(request);
     }
 
     private <A> CompletionStage<Responses<A>> ask(
             BiFunction<Replica, Set<String>, CompletionStage<A>> request, Set<String> failedBefore) {
         ClusterView view = ownership.view();
+        Isolation isolation = ownership.isolation();
         Set<String> failed = new HashSet<>(failedBefore);
         Map<String, Replica> asked = new LinkedHashMap<>();
         for (String node : view.reachable().keySet()) {
@@ -98,9 +109,12 @@ final class FirstHomes {
                         .ifPresentOrElse(replica -> asked.put(node, replica), () -> failed.add(node));
             }
         }
-        // An impaired or returning node would make every listing incomplete, although other homes have its records.
+        // An impaired, returning or unreached node would make every listing incomplete, although other homes have its
+        // records.
         List<String> lacking = asked.keySet().stream()
-                .filter(node -> view.isImpaired(node) || view.returning().contains(node))
+                .filter(node -> view.isImpaired(node)
+                        || view.returning().contains(node)
+                        || isolation.unreached().contains(node))
                 .toList();
         List<String> omitted = lacking.size() < asked.size() ? lacking : List.of();
         omitted.forEach(asked::remove);
@@ -121,8 +135,8 @@ final class FirstHomes {
             });
             return responses.size() < calls.size()
                     ? ask(request, failed)
-                    : CompletableFuture.completedFuture(
-                            new Responses<>(view, responses, failed.size() + omitted.size()));
+                    : CompletableFuture.completedFuture(new Responses<>(
+                            view, responses, failed.size() + omitted.size(), isolation.affects(asked.keySet())));
         });
     }
 }

@@ -4,6 +4,7 @@ package io.tagbahn.server.cluster.read;
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Where;
+import io.tagbahn.server.cluster.view.Isolation;
 import io.tagbahn.server.protocol.RetaggedInstances;
 import io.tagbahn.server.store.InstanceView;
 import java.util.List;
@@ -71,5 +72,12 @@ public record LookupResult(
 
     public LookupResult withPeers(List<List<InstanceView>> selected) {
         return new LookupResult(selected, gap, expiryPaused, answered, nodes, retagged);
+    }
+
+    /** Returns this result for a client, with a gap if it came from nodes that may be missing writes. */
+    public LookupResult marked(Isolation isolation) {
+        return gap.isEmpty() && isolation.affects(nodes)
+                ? new LookupResult(peers, Optional.of(ReadGap.ISOLATED), expiryPaused, answered, nodes, retagged)
+                : this;
     }
 }

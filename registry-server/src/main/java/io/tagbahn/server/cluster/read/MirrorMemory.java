@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class MirrorMemory {
 
     /** A record's objects in the mirror, and in the indexes that Consul's and Eureka's APIs build from it. */
-    private static final int RECORD_BYTES = 1_100;
+    private static final int RECORD_BYTES = 1_300;
 
     private static final int ENTRY_BYTES = 12;
     private static final Logger log = LoggerFactory.getLogger(MirrorMemory.class);

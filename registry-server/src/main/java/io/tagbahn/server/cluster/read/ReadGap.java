@@ -13,7 +13,9 @@ public enum ReadGap {
     NO_RESPONSE("the nodes that store the requested data did not respond in time; retry later"),
     PARTIAL_DATA("the nodes that responded have only part of the requested data: they are bootstrapping, "
             + "recovering from the loss of other nodes, or full; retry later"),
-    RING_CHANGED("nodes joined or left during the request; retry");
+    RING_CHANGED("nodes joined or left during the request; retry"),
+    ISOLATED("instances may have registered with nodes that are cut off; retry on another node, check the network, "
+            + "and start the missing nodes or, if they are gone for good, name them in cluster.lost-nodes");
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 

@@ -10,6 +10,7 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.store.InstanceHealth;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -56,7 +57,8 @@ public record RecordBatch(
                 ids, id -> view.homes(id).stream().sorted(nearestFirst).limit(1).toList(), view, peers, deadlineNanos);
     }
 
-    private static CompletionStage<RecordBatch> read(
+    /** Reads each instance from the given homes. Never fails. */
+    static CompletionStage<RecordBatch> read(
             Collection<InstanceId> ids,
             Function<InstanceId, Collection<String>> homes,
             ClusterView view,

@@ -14,6 +14,7 @@ import io.tagbahn.server.replication.BatchLimits;
 import io.tagbahn.server.replication.ExpectedCopies;
 import io.tagbahn.server.store.BucketScan;
 import io.tagbahn.server.store.Buckets;
+import io.tagbahn.server.store.InstanceHealth;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.Now;
 import java.util.ArrayList;

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class ScatterGather<P, A> {
 
     private final ClusterView view;
+    private final Set<String> avoided;
     private final PeerLookup<P> peers;
     private final Function<P, CompletionStage<A>> request;
     private final Function<A, ReplicaStatus> statusOf;
@@ -61,14 +62,19 @@ public final class ScatterGather<P, A> {
         }
     }
 
-    /** @param isFinal true for an error that ends the request, because asking another node would not help */
+    /**
+     * @param avoided nodes to ask only if the others do not cover the ring
+     * @param isFinal true for an error that ends the request, because asking another node would not help
+     */
     public ScatterGather(
             ClusterView view,
+            Set<String> avoided,
             PeerLookup<P> peers,
             Function<P, CompletionStage<A>> request,
             Function<A, ReplicaStatus> statusOf,
             Predicate<Throwable> isFinal) {
         this.view = view;
+        this.avoided = avoided;
         this.peers = peers;
         this.request = request;
         this.statusOf = statusOf;
@@ -90,7 +96,7 @@ public final class ScatterGather<P, A> {
             if (finalError != null) {
                 return CompletableFuture.failedFuture(finalError);
             }
-            complete = completeCover();
+            complete = completeCover(avoided).or(() -> avoided.isEmpty() ? Optional.empty() : completeCover(Set.of()));
             needed = complete.orElseGet(
                     () -> view.listableRings().get(0).cover(Set.copyOf(failed)).nodes());
         }
@@ -110,9 +116,10 @@ public final class ScatterGather<P, A> {
      * previous ones, which stay complete during the state transfer after a crash, and then the ring that takes over from a
      * leaving node.
      */
-    private Optional<Set<String>> completeCover() {
+    private Optional<Set<String>> completeCover(Set<String> without) {
         for (ClusterView.ListableRing ring : view.listableRings()) {
             Set<String> excluded = new LinkedHashSet<>(failed);
+            excluded.addAll(without);
             responses.forEach((node, response) -> {
                 if (!statusOf.apply(response).completeRings().contains(ring.hash())) {
                     excluded.add(node);

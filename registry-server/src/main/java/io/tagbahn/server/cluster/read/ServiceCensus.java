@@ -15,9 +15,11 @@ import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.GroupCount;
 import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.InstanceGroup;
+import io.tagbahn.server.protocol.IsolationMarking;
 import io.tagbahn.server.protocol.RecordHashes;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.store.InstanceHealth;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -54,8 +56,11 @@ public final class ServiceCensus {
     private final FirstHomes homes;
     private final Namespace namespace;
     private final long deadlineNanos;
+    private final IsolationMarking marking;
 
-    public ServiceCensus(Ownership ownership, Replicas peers, Namespace namespace, long deadlineNanos) {
+    public ServiceCensus(
+            Ownership ownership, Replicas peers, Namespace namespace, IsolationMarking marking, long deadlineNanos) {
+        this.marking = marking;
         this.homes = new FirstHomes(ownership, peers);
         this.namespace = namespace;
         this.deadlineNanos = deadlineNanos;
@@ -63,16 +68,22 @@ public final class ServiceCensus {
 
     /** Counts all instances of each service. */
     public CompletionStage<Result> countAll() {
-        return count(Grouping.BY_SERVICE).thenApply(groups -> groups.byService(group -> true));
+        return countAll(name -> true);
+    }
+
+    /** Counts all instances of the services whose names pass a test. */
+    public CompletionStage<Result> countAll(Predicate<String> isWanted) {
+        return count(Grouping.BY_SERVICE)
+                .thenApply(groups -> groups.byService(group -> isWanted.test(group.service())));
     }
 
     /**
-     * Counts instances in groups. The records of a node that cannot do so are counted here. It may run an earlier release, or have a bucket
-     * whose groups do not fit into a message.
+     * Counts instances in groups. The records of a node that cannot do so are counted here,
+     * as when the groups of one bucket do not fit into a message.
      */
     public CompletionStage<Groups> count(Grouping grouping) {
         return homes.askFewest((replica, among) -> count(replica, among, grouping))
-                .thenApply(ServiceCensus::sum);
+                .thenApply(shares -> sum(shares.with(marking)));
     }
 
     private CompletionStage<Share> count(Replica replica, Set<String> among, Grouping grouping) {
@@ -87,7 +98,7 @@ public final class ServiceCensus {
                         : CompletableFuture.failedFuture(error));
     }
 
-    /** Counts the instances of every namespace that has any. The next homes count for a node of an earlier release. */
+    /** Counts the instances of every namespace that has any. */
     public static CompletionStage<Map<Namespace, Integer>> byNamespace(
             Ownership ownership, Replicas peers, long deadlineNanos) {
         return new FirstHomes(ownership, peers)
@@ -102,6 +113,9 @@ public final class ServiceCensus {
     private static CompletionStage<Share> countThere(
             IntFunction<CompletionStage<CountPage>> pages, int bucket, Map<InstanceGroup, GroupCount> soFar) {
         return pages.apply(bucket).thenCompose(page -> {
+            if (soFar.isEmpty() && page.nextBucket().isEmpty()) {
+                return CompletableFuture.completedFuture(new Share(page.node(), page.groups()));
+            }
             page.groups().forEach((group, count) -> soFar.merge(group, count, GroupCount::plus));
             return page.nextBucket().isEmpty()
                     ? CompletableFuture.completedFuture(new Share(page.node(), soFar))
@@ -149,8 +163,11 @@ public final class ServiceCensus {
     }
 
     private static Groups sum(FirstHomes.Responses<Share> shares) {
-        Map<InstanceGroup, GroupCount> sum = shares.all().get(0).groups();
-        for (Share share : shares.all().subList(1, shares.all().size())) {
+        if (shares.all().size() == 1) {
+            return new Groups(shares.all().getFirst().groups(), shares.degradedReason(Share::node));
+        }
+        Map<InstanceGroup, GroupCount> sum = new HashMap<>();
+        for (Share share : shares.all()) {
             share.groups().forEach((group, count) -> sum.merge(group, count, GroupCount::plus));
         }
         return new Groups(sum, shares.degradedReason(Share::node));

@@ -80,7 +80,7 @@ public final class AntiEntropy {
         private final List<InstanceId> withoutFingerprint = new ArrayList<>();
 
         long[] digest(String node) {
-            return digests.computeIfAbsent(node, unused -> new long[Buckets.COUNT]);
+            return digests.computeIfAbsent(node, _ -> new long[Buckets.COUNT]);
         }
 
         /** Instances with postings but no record here, although this node is their home. */

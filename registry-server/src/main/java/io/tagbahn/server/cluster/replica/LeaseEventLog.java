@@ -6,18 +6,22 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.model.Tag;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.LeaseEventFilter;
 import io.tagbahn.server.protocol.LeaseEventPage;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.replication.BatchLimits;
 import io.tagbahn.server.store.DepartureListener;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.Utf8;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -48,6 +52,9 @@ public final class LeaseEventLog implements DepartureListener {
     /** The maximum number of characters in the entries that are kept of an expired instance. */
     static final int ENTRY_CHARS_MAX = 16_000;
 
+    /** The maximum estimated size of the former records. */
+    static final long FORMER_BYTES_MAX = 1 << 20;
+
     /** The estimated heap size of an event without its texts. */
     private static final int EVENT_BYTES = 256;
 
@@ -75,6 +82,11 @@ public final class LeaseEventLog implements DepartureListener {
     }
 
     private final Map<PartitionKey, Partition> partitions = new HashMap<>();
+
+    /** The expiries that later ones have replaced, and the tags that instances have given up, oldest first. They are not saved. */
+    private final Deque<Logged> formerRecords = new ArrayDeque<>();
+
+    private long formerBytes;
     private LeaseEventStore disk = LeaseEventStore.NONE;
     private boolean unsaved;
     private long savedNanos;
@@ -105,6 +117,21 @@ public final class LeaseEventLog implements DepartureListener {
                 last.statusOverride(),
                 last.origin());
         add(new LeaseEvent.Expired(record, atMillis));
+    }
+
+    @Override
+    public synchronized void untagged(Instance stored, List<String> removed, long generation, long atMillis) {
+        List<String> entries = BatchLimits.first(removed, Integer.MAX_VALUE, ENTRY_CHARS_MAX, String::length);
+        var record =
+                new Change.RecordCopy(stored, entries, generation, 1, /* leftMillis= */ 1, OperatorOverride.NONE, 0);
+        LeaseEvent event = new LeaseEvent.Expired(record, atMillis);
+        keepFormer(new Logged(++lastPosition, event, bytesOf(event)));
+    }
+
+    /** Returns false if a former record has only the tags that were removed, or may have been cut short. */
+    public static boolean hasAllEntries(Change.RecordCopy record) {
+        return record.leftMillis() == 0
+                && record.entries().stream().mapToInt(String::length).sum() <= ENTRY_CHARS_MAX - Tag.BYTES_MAX;
     }
 
     @Override
@@ -174,6 +201,10 @@ public final class LeaseEventLog implements DepartureListener {
         Partition partition = partitions.computeIfAbsent(partitionOf(event), first -> new Partition());
         // Denials are saved with the next expiry. Callers without a token must not be able to cause writes.
         unsaved |= !(event instanceof LeaseEvent.Denied);
+        Logged earlier = partition.bySubject.get(subject);
+        if (earlier != null && event instanceof LeaseEvent.Expired) {
+            keepFormer(earlier);
+        }
         remove(partition, subject);
         Logged logged = new Logged(++lastPosition, event, bytesOf(event));
         partition.bySubject.put(subject, logged);
@@ -189,6 +220,14 @@ public final class LeaseEventLog implements DepartureListener {
         }
         if (cancelsExpiry) {
             save(); // the expiry may be on disk already, and would raise an alert after a crash
+        }
+    }
+
+    private void keepFormer(Logged record) {
+        formerRecords.add(record);
+        formerBytes += record.bytes();
+        while (formerBytes > FORMER_BYTES_MAX) {
+            formerBytes -= formerRecords.remove().bytes();
         }
     }
 
@@ -246,12 +285,15 @@ public final class LeaseEventLog implements DepartureListener {
         bytes = partitions.values().stream()
                 .mapToLong(partition -> partition.bytes)
                 .sum();
+        formerRecords.removeIf(
+                each -> !exists.test(StoreKeys.namespace(each.event().id())));
+        formerBytes = formerRecords.stream().mapToLong(Logged::bytes).sum();
     }
 
     /** Returns the selected events that follow a position. They are saved at once, because a caller is about to rely on them. */
     public LeaseEventPage page(LeaseEventFilter filter, long after, int pageBytesMax) {
         flush();
-        List<Logged> rest = logged(filter.namespace()).stream()
+        List<Logged> rest = logged(filter).stream()
                 .filter(each -> each.position() > after && filter.selects(each.event()))
                 .sorted(Comparator.comparingLong(Logged::position))
                 .toList();
@@ -263,10 +305,12 @@ public final class LeaseEventLog implements DepartureListener {
                         : OptionalLong.empty());
     }
 
-    private synchronized List<Logged> logged(Namespace namespace) {
-        return Stream.of(new PartitionKey(namespace, false), new PartitionKey(namespace, true))
+    private synchronized List<Logged> logged(LeaseEventFilter filter) {
+        Namespace namespace = filter.namespace();
+        Stream<Logged> current = Stream.of(new PartitionKey(namespace, false), new PartitionKey(namespace, true))
                 .flatMap(key -> Stream.ofNullable(partitions.get(key)))
-                .flatMap(partition -> partition.bySubject.values().stream())
+                .flatMap(partition -> partition.bySubject.values().stream());
+        return Stream.concat(current, filter.hasFormerRecords() ? formerRecords.stream() : Stream.empty())
                 // A merged event may be older than those before it, and is then discarded late.
                 .filter(each -> each.event().atMillis() > forgottenMillis)
                 .toList();

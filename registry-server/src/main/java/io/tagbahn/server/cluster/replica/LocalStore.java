@@ -255,6 +255,29 @@ public final class LocalStore implements AutoCloseable {
                 .thenCompose(Function.identity());
     }
 
+    /** See {@link PersistentReplica#saveTombstones}. */
+    public CompletionStage<Boolean> saveTombstones(List<PersistentCopy> tombstones, long deadlineNanos) {
+        return write(deadlineNanos, (locked, now) -> {
+                    tombstones.forEach(tombstone -> locked.persistent().merge(tombstone, now));
+                    return persistentStore.sync().handle((done, error) -> error == null);
+                })
+                .thenCompose(Function.identity());
+    }
+
+    /** See {@link PersistentReplica#dropTombstones}. */
+    public CompletionStage<Boolean> dropTombstones(List<PersistentCopy> tombstones, long deadlineNanos) {
+        return write(deadlineNanos, (locked, now) -> {
+            tombstones.forEach(tombstone -> locked.persistent().drop(tombstone, now));
+            persistentStore.dropped(tombstones.size());
+            return true;
+        });
+    }
+
+    /** Returns true if the persistent tombstones are near their limit. */
+    public boolean hasTooManyTombstones() {
+        return store.persistent().hasTooManyTombstones();
+    }
+
     /** Queues work that needs exclusive access to the store. */
     public <T> CompletionStage<T> write(long deadlineNanos, BiFunction<RegistrationStore, Now, T> work) {
         return writes.submit(deadlineNanos, now -> work.apply(store, now));
@@ -416,7 +439,7 @@ public final class LocalStore implements AutoCloseable {
         saver.tick(now);
         persistentStore.compactIfDue(store.persistent()::all);
         checkpoint.ifPresent(kept -> kept.tick(now));
-        return expiry.more();
+        return store.health().recount() || expiry.more();
     }
 
     private static void logSelfPreservation(Map<Namespace, ExpiryPause> before, Map<Namespace, ExpiryPause> after) {

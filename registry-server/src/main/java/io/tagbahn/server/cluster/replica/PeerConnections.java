@@ -47,7 +47,7 @@ public final class PeerConnections<C extends RemoteReplica> implements AutoClose
 
     /** Returns the connection to another member, even one that is not on the ring. */
     public C to(ClusterMember member) {
-        return byId.computeIfAbsent(member.id(), unused -> new Connected<>(member, connect.apply(member)))
+        return byId.computeIfAbsent(member.id(), _ -> new Connected<>(member, connect.apply(member)))
                 .connection();
     }
 

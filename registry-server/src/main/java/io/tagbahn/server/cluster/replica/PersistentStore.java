@@ -42,4 +42,7 @@ public interface PersistentStore {
      * @param all returns the current copies, on the calling thread
      */
     void compactIfDue(Supplier<List<PersistentCopy>> all);
+
+    /** Notes that tombstones have been dropped, so that a compaction would reclaim their space. */
+    default void dropped(int count) {}
 }

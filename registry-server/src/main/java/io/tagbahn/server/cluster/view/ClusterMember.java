@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param state as judged by the failure detector; alive and suspected members receive calls
  * @param commit the commit that it was built from, if it announces one
  * @param settings what it announces of the settings on which nodes must agree
- * @param links its report on its connections; empty for an earlier release
+ * @param links its report on its connections; empty in a static member list
  */
 public record ClusterMember(
         String id,

@@ -45,7 +45,7 @@ public record Quorum(Set<String> voters, Set<String> members, Set<String> confir
     }
 
     /** Returns the quorum in which these nodes have no vote. */
-    public Quorum without(Set<String> nodes) {
+    private Quorum without(Set<String> nodes) {
         return new Quorum(minus(voters, nodes), minus(members, nodes), confirmed, caughtUp);
     }
 

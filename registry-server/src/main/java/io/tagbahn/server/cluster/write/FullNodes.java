@@ -2,12 +2,14 @@
 package io.tagbahn.server.cluster.write;
 
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.cluster.replica.Responses;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.FullStore;
@@ -26,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -34,6 +37,9 @@ import java.util.function.Supplier;
  * <p>The primary checks only its own memory, but another node may have a smaller heap, or own a tag that all instances have. That
  * node must take the copy of an acknowledged write, and says in its response that it is full. From then on, the coordinator asks
  * it before each write that would reach it.
+ *
+ * <p>A refused registration is repeated with the room for copies if its service is only regaining its size. The owners of the
+ * service's name decide that, because they see all its instances, whichever nodes are the homes of their ids.
  */
 final class FullNodes {
 
@@ -54,6 +60,27 @@ final class FullNodes {
         } else {
             reported.remove(node);
         }
+    }
+
+    /** Runs a registration, and runs it again with the room for copies if a full node refuses a service that has shrunk. */
+    <T> CompletionStage<T> allowingRegain(
+            RegisterCommand command, long deadlineNanos, Function<RegisterCommand, CompletionStage<T>> write) {
+        return write.apply(command)
+                .exceptionallyCompose(error -> command.usesCopyRoom() || !FullStore.isRefusal(Futures.cause(error))
+                        ? CompletableFuture.failedFuture(error)
+                        : mayRegain(command.instance(), context.readDeadline(deadlineNanos))
+                                .thenCompose(may -> may
+                                        ? write.apply(command.withCopyRoom())
+                                        : CompletableFuture.failedFuture(error)));
+    }
+
+    /** One owner is enough, because the others may have restarted or taken over the name since the service shrank. */
+    private CompletionStage<Boolean> mayRegain(Instance instance, long deadlineNanos) {
+        Namespace namespace = StoreKeys.namespace(instance.id());
+        return Responses.of(
+                        responsive(context.view().owners(StoreKeys.nameEntry(instance))),
+                        owner -> owner.mayRegain(namespace, instance.serviceName(), deadlineNanos))
+                .thenApply(responses -> responses.containsValue(true));
     }
 
     /** Runs a leased registration, which reaches the instance's homes and the owners of its entries. */
@@ -84,11 +111,10 @@ final class FullNodes {
     private CompletionStage<Void> check(
             RegisterCommand command, boolean persistent, Set<String> reached, long deadlineNanos) {
         InstanceId id = command.instance().id();
-        Namespace namespace = StoreKeys.namespace(id);
         reported.retainAll(context.view().reachable().keySet());
         return ask(reported.stream().filter(reached::contains).toList(), context.readDeadline(deadlineNanos))
                 .thenCompose(reports -> reports.stream()
-                        .filter(full -> full.refuses(namespace))
+                        .filter(full -> full.refuses(command))
                         .findFirst()
                         .map(full -> record(id, context.readDeadline(deadlineNanos))
                                 .thenAccept(known -> {

@@ -42,7 +42,7 @@ final class HeartbeatVotes {
         Set<LeaseRef> unknown = Set.copyOf(response.result().unknown());
         Set<LeaseRef> superseded = Set.copyOf(response.result().superseded());
         for (LeaseRef lease : requested) {
-            Votes leaseVotes = votes.computeIfAbsent(lease, unused -> new Votes());
+            Votes leaseVotes = votes.computeIfAbsent(lease, _ -> new Votes());
             if (superseded.contains(lease)) {
                 leaseVotes.superseded = true;
             } else if (unknown.contains(lease)) {

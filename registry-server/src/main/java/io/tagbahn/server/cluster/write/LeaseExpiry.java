@@ -188,8 +188,8 @@ public final class LeaseExpiry {
             stored.entries().forEach(entry -> nodes.addAll(view.writeOwners(entry)));
             nodes.remove(view.self());
             Change removal = new Change.Removal(stored.id(), stored.generation(), true);
-            nodes.forEach(node ->
-                    byNode.computeIfAbsent(node, unused -> new ArrayList<>()).add(removal));
+            nodes.forEach(
+                    node -> byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(removal));
         }
         long nowNanos = context.nowNanos();
         byNode.forEach((node, removals) -> {

@@ -246,8 +246,11 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
 
     private Object checksInState(Selection selection, List<Topic> topics) {
         String state = selection.call().pathVariable();
-        return checks(selection, topics, selection.nodes(topics))
-                .filter(check -> state.equals("any") || state.equals(check.get("Status")));
+        // The check of a node always passes.
+        Stream<Map<String, Object>> candidates = state.equals("any") || state.equals(CheckStatus.PASSING.text())
+                ? checks(selection, topics, selection.nodes(topics))
+                : checks(selection, List.of(Topic.NOT_PASSING), Stream.empty());
+        return candidates.filter(check -> state.equals("any") || state.equals(check.get("Status")));
     }
 
     private Stream<Map<String, Object>> checks(Selection selection, List<Topic> topics, Stream<ConsulInstance> nodes) {

@@ -13,6 +13,11 @@ record ConsulIndex(ConsulCatalog catalog, Namespace namespace) {
         return Optional.ofNullable(catalog.instances(namespace, Topic.ALL).get(id));
     }
 
+    /** Returns the instance that describes each node, in no particular order. */
+    Collection<ConsulInstance> nodes() {
+        return catalog.nodes(namespace);
+    }
+
     Collection<ConsulInstance> in(Topic topic) {
         return catalog.instances(namespace, topic).values();
     }

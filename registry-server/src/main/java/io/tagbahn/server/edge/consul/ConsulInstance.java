@@ -80,6 +80,10 @@ final class ConsulInstance {
                 : viewer.visible(mirrored, ConsulRegistration.PREFIX).map(ConsulInstance::new);
     }
 
+    MirroredInstance mirrored() {
+        return mirrored;
+    }
+
     RegistrationView registration() {
         return mirrored.registration();
     }

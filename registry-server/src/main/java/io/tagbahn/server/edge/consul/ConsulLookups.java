@@ -7,15 +7,14 @@ import io.tagbahn.model.Host;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.NotFound;
 import io.tagbahn.model.Origin.Family;
+import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.callers.ConsulFilter;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.edge.ConsulDirectory;
 import io.tagbahn.server.service.gateway.Finding;
 import io.tagbahn.server.service.gateway.RegistryMirror.Viewer;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -66,9 +65,7 @@ record ConsulLookups(
             List<ConsulView> lookupOrder, String name, Optional<String> tag, Optional<String> port, Family family) {
         ConsulView own = lookupOrder.get(0);
         List<Topic> topics = Topic.named(name);
-        List<Collection<ConsulInstance>> candidates =
-                lookupOrder.stream().map(view -> view.first(topics)).toList();
-        if (candidates.stream().allMatch(Collection::isEmpty)) {
+        if (lookupOrder.stream().allMatch(view -> view.first(topics).findAny().isEmpty())) {
             if (!name.equalsIgnoreCase(SERVERS.value())) {
                 throw unknown(own, topics);
             }
@@ -76,14 +73,14 @@ record ConsulLookups(
                     List.of(Instance.of(SERVERS, advertised.get()).withWeight(1));
             return new Found(tag.isEmpty() && port.isEmpty() ? servers : List.of(), DegradedReason.NONE);
         }
-        Function<Collection<ConsulInstance>, Stream<ConsulInstance>> available = instances -> instances.stream()
+        Function<ConsulView, Stream<ConsulInstance>> available = view -> view.first(topics)
                 .filter(each -> each.isAvailable()
                         && tag.map(each::hasTag).orElse(true)
                         && (port.isEmpty()
                                 || addresses(each, port, family).findAny().isPresent()));
         List<Instance> instances = available
                 .apply(Viewer.answering(
-                        candidates,
+                        lookupOrder,
                         available.andThen(
                                 found -> found.map(each -> each.registration().effective()))))
                 .flatMap(each -> addresses(each, port, family))
@@ -94,7 +91,7 @@ record ConsulLookups(
     private static Found found(ConsulView view, List<Topic> topics, List<Instance> instances) {
         Viewer viewer = view.viewer();
         viewer.checkMayAnswer(instances.isEmpty() ? view.nothingIn(topics) : Finding.INSTANCES);
-        return new Found(instances, viewer.mayBeIncomplete() ? DegradedReason.INCOMPLETE : DegradedReason.NONE);
+        return new Found(instances, viewer.degradedReason());
     }
 
     private static Stream<Instance> addresses(ConsulInstance of, Optional<String> port, Family family) {
@@ -155,7 +152,7 @@ record ConsulLookups(
         Topic node = Topic.node(name);
         return views.apply(context)
                 .thenApply(lookupOrder -> lookupOrder.get(0))
-                .thenApply(own -> own.in(node).stream()
+                .thenApply(own -> own.in(node)
                         .min(NodeClaim.STRONGEST_FIRST)
                         .map(instance -> found(own, List.of(node), List.of(nodeOf(instance, family))))
                         .orElseThrow(() -> unknown(own, List.of(node))));
@@ -170,8 +167,9 @@ record ConsulLookups(
                 .withMetadata(of.nodeMeta());
     }
 
-    private static NotFound unknown(ConsulView view, List<Topic> topics) {
+    private static RegistryException unknown(ConsulView view, List<Topic> topics) {
         view.viewer().checkMayAnswer(view.nothingIn(topics));
-        return new NotFound("nothing is registered as " + topics.get(0).name());
+        return view.viewer()
+                .notFound("nothing is registered as " + topics.get(0).name());
     }
 }

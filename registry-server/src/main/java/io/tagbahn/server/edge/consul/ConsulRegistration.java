@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.consul;
 
 import io.tagbahn.model.Host;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
@@ -122,6 +123,14 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
         return ofService(service, service.get("Service"), node).with(new NamedChecks(checks));
     }
 
+    /** Returns the id that {@link #ofHealthEntry} gives, even if the rest of the element is invalid. */
+    public static InstanceId idOfHealthEntry(LenientJson entry) {
+        LenientJson service = entry.get("Service");
+        return ConsulNode.at(host(entry.get("Node").get("Address")))
+                .instanceId(CheckDefinition.or(
+                        service.get("ID").text(), service.get("Service").text()));
+    }
+
     private static boolean isPassing(LenientJson check) {
         return check.get("Status").text().equals(CheckStatus.PASSING.text());
     }
@@ -131,6 +140,7 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
         ServiceName name = new ServiceName(required(nameField));
         String id = CheckDefinition.or(json.get("ID").text(), name.value());
         Host host = json.get("Address").text().isEmpty() ? node.address() : host(json.get("Address"));
+        host.refuseWildcard(json.get("Address").path());
         Map<String, Integer> namedPorts = namedPorts(json.get("Ports"));
         int port = mainPort(json);
         // Go's client sends zeros to the catalog if no weights are set.
@@ -213,6 +223,11 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
             throw new InvalidArgument(json.get("Port").path(), "must be left out, or equal the default among Ports");
         }
         return defaults.get(0);
+    }
+
+    /** Returns true for an instance that was mapped from Consul's JSON. */
+    public static boolean isConsuls(Instance instance) {
+        return instance.metadata().containsKey(ID);
     }
 
     static boolean isReserved(String key) {

@@ -5,7 +5,6 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.service.gateway.Finding;
 import io.tagbahn.server.service.gateway.RegistryMirror;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -32,7 +31,7 @@ final class ConsulView {
         if (!(query.base() instanceof RecordedQuery.ConsulName named)) {
             return Stream.empty();
         }
-        Function<ConsulView, Stream<Instance>> available = view -> view.first(Topic.named(named.name())).stream()
+        Function<ConsulView, Stream<Instance>> available = view -> view.first(Topic.named(named.name()))
                 .filter(each -> each.isAvailable() && ConsulRules.selects(named, each))
                 .map(each -> each.registration().effective());
         return available.apply(RegistryMirror.Viewer.answering(views, available));
@@ -42,33 +41,40 @@ final class ConsulView {
     Finding nothingIn(List<Topic> topics) {
         boolean mayBeConcept = topics.stream().anyMatch(topic -> topic.kind() == Topic.Kind.CONCEPT)
                 && topics.stream()
-                        .noneMatch(topic ->
-                                topic.kind() == Topic.Kind.SERVICE && !in(topic).isEmpty());
+                        .noneMatch(topic -> topic.kind() == Topic.Kind.SERVICE
+                                && in(topic).findAny().isPresent());
         return mayBeConcept ? Finding.NOTHING_BY_CONCEPT : Finding.NOTHING;
     }
 
     /** Returns the instances of the first topic in which the reader may see any. */
-    Collection<ConsulInstance> first(List<Topic> topics) {
+    Stream<ConsulInstance> first(List<Topic> topics) {
         for (Topic topic : topics) {
-            Collection<ConsulInstance> instances = in(topic);
-            if (!instances.isEmpty()) {
-                return instances;
+            if (in(topic).findAny().isPresent()) {
+                return in(topic);
             }
         }
-        return List.of();
+        return Stream.empty();
     }
 
     /** Returns the instances of a topic, sorted by instance id. */
-    Collection<ConsulInstance> in(Topic topic) {
+    Stream<ConsulInstance> in(Topic topic) {
         if (viewer.limitedToken().isEmpty()) {
-            return index.in(topic);
+            return index.in(topic).stream();
         }
         return index.in(topic).stream()
                 .flatMap(instance -> instance.visibleTo(viewer).stream())
                 // An instance may offer a concept only through a tag that is hidden.
                 .filter(instance -> topic.kind() != Topic.Kind.CONCEPT
-                        || instance.concepts().stream().anyMatch(name -> topic.equals(new Topic(topic.kind(), name))))
-                .toList();
+                        || instance.concepts().stream().anyMatch(name -> topic.equals(new Topic(topic.kind(), name))));
+    }
+
+    /** Returns, for each node in which the reader may see an instance, at least the visible one with the strongest claim. */
+    Stream<ConsulInstance> nodeClaimants() {
+        return index.nodes().stream()
+                .flatMap(strongest -> strongest
+                        .visibleTo(viewer)
+                        .map(Stream::of)
+                        .orElseGet(() -> in(Topic.node(strongest.nodeName()))));
     }
 
     /** Returns the instance that a service id means to a reader at a node. The reader's own services come first. */

@@ -189,33 +189,35 @@ record Documents(String datacenter) {
         if (written.size() > BYTES_MAX) {
             throw new InvalidArgument("filter", "the response would exceed " + BYTES_MAX + " bytes; narrow the query");
         }
-        if (value instanceof Map<?, ?> fields) {
-            json.writeStartObject();
-            for (Map.Entry<?, ?> field : fields.entrySet()) {
-                json.writeFieldName(field.getKey().toString());
-                write(json, field.getValue(), written);
-            }
-            json.writeEndObject();
-        } else if (value instanceof Collection<?> items) {
-            write(json, items.stream(), written);
-        } else if (value instanceof Stream<?> items) {
-            json.writeStartArray();
-            items.forEachOrdered(item -> {
-                try {
-                    write(json, item, written);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
+        switch (value) {
+            case Map<?, ?> fields -> {
+                json.writeStartObject();
+                for (Map.Entry<?, ?> field : fields.entrySet()) {
+                    json.writeFieldName(field.getKey().toString());
+                    write(json, field.getValue(), written);
                 }
-            });
-            json.writeEndArray();
-        } else if (value instanceof Optional<?> optional) {
-            if (optional.isPresent()) {
-                write(json, optional.get(), written);
-            } else {
-                json.writeNull();
+                json.writeEndObject();
             }
-        } else {
-            json.writeObject(value);
+            case Collection<?> items -> write(json, items.stream(), written);
+            case Stream<?> items -> {
+                json.writeStartArray();
+                items.forEachOrdered(item -> {
+                    try {
+                        write(json, item, written);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                });
+                json.writeEndArray();
+            }
+            case Optional<?> optional -> {
+                if (optional.isPresent()) {
+                    write(json, optional.get(), written);
+                } else {
+                    json.writeNull();
+                }
+            }
+            case null, default -> json.writeObject(value);
         }
     }
 }

@@ -26,11 +26,27 @@ enum NodeClaim {
     /** The address differs, so the description applies only to the instance's own entries. */
     CONTESTED;
 
-    /** Puts first the instance that describes a node. If a node is named after an address, that address is right. */
-    static final Comparator<ConsulInstance> STRONGEST_FIRST = Comparator.comparing(
+    /** If a node is named after an address, that address is right. */
+    private static final Comparator<ConsulInstance> BY_STRENGTH = Comparator.comparing(
                     (ConsulInstance instance) -> !instance.isNodeNamedAfterAddress())
-            .thenComparing(ConsulInstance::nodeClaim)
-            .thenComparing(instance -> instance.instance().id());
+            .thenComparing(ConsulInstance::nodeClaim);
+
+    /** Puts first the instance that describes a node. */
+    static final Comparator<ConsulInstance> STRONGEST_FIRST =
+            BY_STRENGTH.thenComparing(instance -> instance.instance().id());
+
+    /**
+     * Returns the instance that describes a node after the one that did so has changed or gone. No other instance is stronger
+     * than that one was, so the search ends at the first that is as strong.
+     *
+     * @param remaining the instances on the node, sorted by id
+     */
+    static Optional<ConsulInstance> successor(ConsulInstance former, Collection<ConsulInstance> remaining) {
+        return remaining.stream()
+                .filter(each -> BY_STRENGTH.compare(each, former) <= 0)
+                .findFirst()
+                .or(() -> remaining.stream().min(STRONGEST_FIRST));
+    }
 
     /**
      * Returns the claim of a registration with a limited token.

@@ -27,7 +27,7 @@ record Selection(ConsulView view, HttpCall call, Optional<String> near) {
     }
 
     private Stream<ConsulInstance> tagged(List<Topic> topics) {
-        return view.first(topics).stream()
+        return view.first(topics)
                 .filter(instance ->
                         call.parameters("tag").stream().allMatch(tag -> tag.isEmpty() || instance.hasTag(tag)));
     }
@@ -37,7 +37,7 @@ record Selection(ConsulView view, HttpCall call, Optional<String> near) {
      * then its zone, and then its region. As in Consul, an unknown node leaves the order as it is.
      */
     <T> Stream<T> nearestFirst(Stream<T> items, Function<T, ConsulInstance> instance) {
-        return near.flatMap(node -> view.in(Topic.node(node)).stream().findFirst())
+        return near.flatMap(node -> view.in(Topic.node(node)).findFirst())
                 .map(origin -> items.sorted(Comparator.comparingInt(item -> distance(origin, instance.apply(item)))))
                 .orElse(items);
     }
@@ -66,15 +66,18 @@ record Selection(ConsulView view, HttpCall call, Optional<String> near) {
     /** Returns the instance that describes each node, sorted by node. */
     Stream<ConsulInstance> nodes(List<Topic> topics) {
         Map<String, ConsulInstance> byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        tagged(topics)
-                .forEach(instance ->
-                        byName.merge(instance.nodeName(), instance, BinaryOperator.minBy(NodeClaim.STRONGEST_FIRST)));
+        boolean isOfAll =
+                topics.equals(List.of(Topic.ALL)) && call.parameters("tag").isEmpty();
+        Stream<ConsulInstance> claimants = isOfAll ? view.nodeClaimants() : tagged(topics);
+        claimants.forEach(instance ->
+                byName.merge(instance.nodeName(), instance, BinaryOperator.minBy(NodeClaim.STRONGEST_FIRST)));
         return byName.values().stream().filter(this::hasNodeMeta);
     }
 
     /** Returns the filter for the documents that a function builds. */
     Predicate<Object> filter(Function<ConsulInstance, Object> document) {
-        return FilterParser.parse(ConsulDialect.parameter(call, "filter"), document.apply(Documents.SAMPLE));
+        String text = ConsulDialect.parameter(call, "filter");
+        return text.isEmpty() ? any -> true : FilterParser.parse(text, document.apply(Documents.SAMPLE));
     }
 
     /** Returns the instances' documents that pass the filter. */

@@ -12,8 +12,12 @@ record Topic(Kind kind, String name) {
 
     static final Topic ALL = new Topic(Kind.ALL, "");
 
+    /** The instances that have a check with a warning or a critical one. */
+    static final Topic NOT_PASSING = new Topic(Kind.NOT_PASSING, "");
+
     enum Kind {
         ALL,
+        NOT_PASSING,
         SERVICE,
         CONCEPT,
         NODE,

@@ -28,6 +28,7 @@ import io.tagbahn.server.store.InstanceView;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -214,7 +215,7 @@ final class Resolver {
             known.addAll(index.spellings(service.folded()));
         }
         if (!known.isEmpty()) {
-            return known;
+            return Collections.unmodifiableList(known);
         }
         if (!NamesByCase.isName(service.name())) {
             throw new InvalidServiceName("not representable as a DNS name", service.name());
@@ -222,7 +223,7 @@ final class Resolver {
         List<String> spellings = List.copyOf(new LinkedHashSet<>(List.of(service.name(), service.folded())));
         // Reject invalid tags now: a later rejection would not show whether the name exists.
         spellings.forEach(Tag::parse);
-        return spellings;
+        return Collections.unmodifiableList(spellings);
     }
 
     private CompletionStage<Found> ofConcept(MatchQuery query, CallContext context) {

@@ -7,6 +7,7 @@ import io.tagbahn.server.edge.eureka.EurekaInstance.Action;
 import io.tagbahn.server.service.gateway.MirroredInstance;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -57,7 +57,10 @@ final class EurekaIndex {
 
     private final Map<InstanceId, EurekaInstance> instances = new ConcurrentHashMap<>();
 
-    private final Map<String, Integer> appSizes = new ConcurrentHashMap<>();
+    private final Map<String, Set<InstanceId>> idsByApp = new ConcurrentHashMap<>();
+
+    /** For each concept's name in upper case, the number of each application's instances that offer it. */
+    private final Map<String, Map<String, Integer>> appsByConcept = new HashMap<>();
 
     private final EurekaWeights weights = new EurekaWeights();
 
@@ -82,58 +85,76 @@ final class EurekaIndex {
         logChanged();
     }
 
-    synchronized void apply(List<MirroredInstance> updated, List<InstanceId> removed) {
+    synchronized void apply(List<MirroredInstance> published, List<InstanceId> removed) {
         long nowNanos = ticker.getAsLong();
         expire(nowNanos);
+        // A change of the ontologies publishes every instance again.
+        List<MirroredInstance> updated = published.stream()
+                .filter(each -> !get(each.registration().instance().id())
+                        .map(EurekaInstance::mirrored)
+                        .equals(Optional.of(each)))
+                .toList();
         Set<String> addedOrGoneApps = new HashSet<>();
-        ObjIntConsumer<MirroredInstance> count = (each, by) -> {
-            resize(EurekaInstance.appOf(each), by, addedOrGoneApps);
-            weights.count(each, by);
-        };
         for (MirroredInstance each : updated) {
-            count.accept(each, 1);
-            get(each.registration().instance().id()).ifPresent(old -> count.accept(old.mirrored(), -1));
+            InstanceId id = each.registration().instance().id();
+            String app = EurekaInstance.appOf(each);
+            join(app, id, addedOrGoneApps);
+            count(each, 1);
+            get(id).ifPresent(old -> {
+                count(old.mirrored(), -1);
+                if (!old.app().equals(app)) {
+                    leave(old.app(), id, addedOrGoneApps);
+                }
+            });
         }
         for (InstanceId id : removed) {
             EurekaInstance old = instances.remove(id);
             if (old != null) {
-                count.accept(old.mirrored(), -1);
+                count(old.mirrored(), -1);
+                leave(old.app(), id, addedOrGoneApps);
                 record(old, Action.DELETED, nowNanos);
             }
         }
-        boolean scalesChanged = weights.update();
+        Set<String> outdatedApps = new HashSet<>(weights.update());
         updated.forEach(each -> put(each, nowNanos));
-        if (!addedOrGoneApps.isEmpty()) {
-            // An application's name hides the concept of that name.
-            instances.values().stream()
-                    .map(EurekaInstance::mirrored)
-                    .filter(each -> each.concepts().stream()
-                            .anyMatch(name -> addedOrGoneApps.contains(EurekaRegistration.upperCase(name))))
-                    .toList()
-                    .forEach(each -> put(each, nowNanos));
-        }
-        if (scalesChanged) {
-            instances.values().stream()
-                    .filter(each -> each.isScaled() != weights.isScaled(each.app()))
-                    .toList()
-                    .forEach(each -> put(each.mirrored(), nowNanos));
-        }
+        // An application's name hides the concept of that name.
+        addedOrGoneApps.forEach(app ->
+                outdatedApps.addAll(appsByConcept.getOrDefault(app, Map.of()).keySet()));
+        outdatedApps.stream().flatMap(this::instancesOf).forEach(each -> put(each.mirrored(), nowNanos));
         version.incrementAndGet();
         logChanged();
     }
 
-    private void resize(String app, int by, Set<String> addedOrGoneApps) {
-        int before = appSizes.getOrDefault(app, 0);
-        appSizes.put(app, before + by);
-        if (appSizes.remove(app, 0) || before == 0) {
+    private void join(String app, InstanceId id, Set<String> addedOrGoneApps) {
+        if (!idsByApp.containsKey(app)) {
             addedOrGoneApps.add(app);
+        }
+        idsByApp.computeIfAbsent(app, first -> ConcurrentHashMap.newKeySet(1)).add(id);
+    }
+
+    private void leave(String app, InstanceId id, Set<String> addedOrGoneApps) {
+        if (idsByApp.computeIfPresent(app, (same, ids) -> ids.remove(id) && ids.isEmpty() ? null : ids) == null) {
+            addedOrGoneApps.add(app);
+        }
+    }
+
+    /** @param by 1 for an instance that is added, and -1 for one that is removed */
+    private void count(MirroredInstance mirrored, int by) {
+        weights.count(mirrored, by);
+        String app = EurekaInstance.appOf(mirrored);
+        for (String concept : mirrored.concepts()) {
+            appsByConcept.compute(EurekaRegistration.upperCase(concept), (same, known) -> {
+                Map<String, Integer> apps = known == null ? new HashMap<>(2) : known;
+                apps.merge(app, by, (count, more) -> count + more == 0 ? null : count + more);
+                return apps.isEmpty() ? null : apps;
+            });
         }
     }
 
     private void put(MirroredInstance mirrored, long nowNanos) {
         String app = EurekaInstance.appOf(mirrored);
         EurekaInstance instance =
-                EurekaInstance.of(mirrored, appSizes::containsKey).withScaled(weights.isScaled(app));
+                EurekaInstance.of(mirrored, idsByApp::containsKey).withScaled(weights.isScaled(app));
         EurekaInstance old = instances.put(instance.instance().id(), instance);
         if (old == null) {
             record(instance, Action.ADDED, nowNanos);
@@ -206,11 +227,11 @@ final class EurekaIndex {
         return Optional.ofNullable(instances.get(id));
     }
 
-    /** Returns the instances of an application. It scans all instances, but only if the application exists. */
+    /** Returns the instances of an application. */
     Stream<EurekaInstance> instancesOf(String app) {
-        return appSizes.containsKey(app)
-                ? instances.values().stream().filter(each -> each.app().equals(app))
-                : Stream.empty();
+        return idsByApp.getOrDefault(app, Set.of()).stream()
+                .flatMap(id -> get(id).stream())
+                .filter(each -> each.app().equals(app));
     }
 
     /** Finds an instance by the names that Eureka's clients know it by. */

@@ -20,20 +20,18 @@ final class EurekaJson {
     }
 
     private static void write(Object value, JsonGenerator json) throws IOException {
-        if (value instanceof Element element) {
-            writeObject(element.fields(), json);
-        } else if (value instanceof Element.Entries entries) {
-            writeObject(entries.byKey(), json);
-        } else if (value instanceof Element.Repeated repeated) {
-            json.writeStartArray();
-            for (Iterator<Element> each = repeated.elements().iterator(); each.hasNext(); ) {
-                write(each.next(), json);
+        switch (value) {
+            case Element element -> writeObject(element.fields(), json);
+            case Element.Entries entries -> writeObject(entries.byKey(), json);
+            case Element.Repeated repeated -> {
+                json.writeStartArray();
+                for (Iterator<Element> each = repeated.elements().iterator(); each.hasNext(); ) {
+                    write(each.next(), json);
+                }
+                json.writeEndArray();
             }
-            json.writeEndArray();
-        } else if (value instanceof Number number) {
-            json.writeNumber(number.longValue());
-        } else {
-            json.writeString(value.toString());
+            case Number number -> json.writeNumber(number.longValue());
+            default -> json.writeString(value.toString());
         }
     }
 

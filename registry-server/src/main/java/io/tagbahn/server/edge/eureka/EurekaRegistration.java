@@ -68,7 +68,7 @@ public record EurekaRegistration(Instance instance, List<Tag> tags, Duration lea
         metadata.put(EurekaKeys.PORT, plain.text());
         metadata.put(EurekaKeys.SECURE_PORT, secure.text());
         Map.of(EurekaKeys.HOST_NAME, hostName, EurekaKeys.IP_ADDRESS, ipAddress).forEach((key, value) -> {
-            if (!value.equals(host.toString())) {
+            if (!value.equals(host.toString()) && !isWildcard(value)) {
                 metadata.put(key, value);
             }
         });
@@ -92,6 +92,16 @@ public record EurekaRegistration(Instance instance, List<Tag> tags, Duration lea
                         status.isAbsent() ? EurekaStatus.UP : EurekaStatus.reported(status.text())),
                 tags(json, service),
                 Duration.ofSeconds(seconds > 0 ? seconds : LEASE_SECONDS_DEFAULT));
+    }
+
+    /** Returns the id that {@link #of} gives, even if the rest of the instance is invalid. */
+    public static InstanceId idOf(LenientJson json) {
+        LenientJson dataCenter = json.get("dataCenterInfo");
+        return id(
+                service(json.get("app")),
+                json.get("instanceId"),
+                dataCenter.get("name").text().equals(AMAZON) ? dataCenter(dataCenter) : Map.of(),
+                json.get("hostName").text());
     }
 
     /** Returns the reason for an override here that equals the one in a listing, if that keeps the instance out of service. */
@@ -188,16 +198,30 @@ public record EurekaRegistration(Instance instance, List<Tag> tags, Duration lea
         }
     }
 
-    /** Eureka's clients call the host name. Eureka does not check it, so the address stands in for an invalid one. */
+    /** Eureka's clients call the host name. Eureka does not check it, so the address stands in for an invalid one or a wildcard. */
     private static Host host(LenientJson hostName, String ipAddress) {
         try {
-            return Host.parse(hostName.text());
+            return callable(hostName.text());
         } catch (InvalidArgument invalidName) {
             try {
-                return Host.parse(ipAddress);
+                return callable(ipAddress);
             } catch (InvalidArgument invalidAddress) {
                 throw invalidName.at(hostName.path());
             }
+        }
+    }
+
+    private static Host callable(String text) {
+        Host host = Host.parse(text);
+        host.refuseWildcard("host");
+        return host;
+    }
+
+    private static boolean isWildcard(String text) {
+        try {
+            return Host.parse(text).isWildcard();
+        } catch (InvalidArgument e) {
+            return false;
         }
     }
 

@@ -6,6 +6,7 @@ import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.service.gateway.MirroredInstance;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -71,17 +72,27 @@ final class EurekaWeights {
                 .map(EurekaRegistration::upperCase)
                 .collect(Collectors.toUnmodifiableSet());
         Offer offer = new Offer(names, needsScale(mirrored.registration()));
-        offersChanged |= instanceCounts.merge(offer, by, Integer::sum) == by || instanceCounts.remove(offer, 0);
+        boolean isNewOrGone = instanceCounts.merge(offer, by, Integer::sum) == by || instanceCounts.remove(offer, 0);
+        offersChanged |= isNewOrGone && mayChangeScales(offer, by);
     }
 
-    /** Applies the counted changes, and returns true if an application may have changed its scale. */
-    boolean update() {
-        Set<String> before = scaledNames;
-        if (offersChanged) {
-            offersChanged = false;
-            scaledNames = findScaledNames();
+    /** An offer without a weight matters only if it connects other names to the scaled ones. */
+    private boolean mayChangeScales(Offer offer, int by) {
+        boolean isScaled = offer.names().stream().anyMatch(scaledNames::contains);
+        return (offer.needsScale() || isScaled) && !(by > 0 && scaledNames.containsAll(offer.names()));
+    }
+
+    /** Applies the counted changes, and returns the names whose scale has changed. */
+    Set<String> update() {
+        if (!offersChanged) {
+            return Set.of();
         }
-        return !scaledNames.equals(before);
+        offersChanged = false;
+        Set<String> before = scaledNames;
+        scaledNames = findScaledNames();
+        return Stream.concat(before.stream(), scaledNames.stream())
+                .filter(name -> before.contains(name) != scaledNames.contains(name))
+                .collect(Collectors.toSet());
     }
 
     /** Searches from the weighted instances to all that are connected to them by common names. */
@@ -106,7 +117,7 @@ final class EurekaWeights {
                 }
             }
         }
-        return found;
+        return Collections.unmodifiableSet(found);
     }
 
     boolean isScaled(String app) {

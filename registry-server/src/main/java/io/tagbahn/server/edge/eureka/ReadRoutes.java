@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.eureka;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
@@ -10,6 +11,7 @@ import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.eureka.EurekaView.Listed;
 import io.tagbahn.server.edge.eureka.ResponseCache.Representation;
+import io.tagbahn.server.edge.http.DegradedHeaders;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Route;
@@ -18,6 +20,7 @@ import io.tagbahn.server.service.gateway.Finding;
 import io.tagbahn.server.service.gateway.RegistryMirror.Viewer;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -73,8 +76,20 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
                 path,
                 operation,
                 call -> reads.apply(call.context())
-                        .thenCompose(views -> read.run(call, views))
+                        .thenCompose(views -> read.run(call, views)
+                                .thenApply(response ->
+                                        marked(response, views.get(0).viewer())))
                         .thenApply(response -> HttpReply.of(() -> response)));
+    }
+
+    private static WebResponse marked(WebResponse response, Viewer viewer) {
+        DegradedReason reason = viewer.degradedReason();
+        if (!reason.isDegraded()) {
+            return response;
+        }
+        Map<String, String> headers = new HashMap<>(response.headers());
+        headers.putAll(DegradedHeaders.of(reason));
+        return new WebResponse(response.status(), response.contentType(), response.body(), headers);
     }
 
     /** Serves a document that is built from the selected instances of the first source in which one of them is up. */
@@ -173,7 +188,7 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
                 instance -> instance.app().equals(app),
                 found -> {
                     if (found.isEmpty()) {
-                        throw new NotFound("unknown application");
+                        throw views.get(0).viewer().notFound("unknown application");
                     }
                     return new Element().put("application", application(app, found));
                 });

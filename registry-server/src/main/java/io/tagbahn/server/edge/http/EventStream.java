@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.net.UnsentResponses;
 import io.tagbahn.server.edge.http.Events.Event;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +34,7 @@ final class EventStream implements StreamGroups.Waiter {
     private final Events events;
     private final SharedEvents shared;
     private final StreamGroups groups;
+    private final UnsentResponses.Reader reader;
     private final Sink sink;
     /** The token of the last event, while the stream is paused by backpressure. */
     private @Nullable String pausedAt;
@@ -48,7 +50,14 @@ final class EventStream implements StreamGroups.Waiter {
     }
 
     /** @param groups the stream groups of the channel's event loop */
-    EventStream(Channel channel, Events events, SharedEvents shared, StreamGroups groups, Sink sink) {
+    EventStream(
+            Channel channel,
+            Events events,
+            SharedEvents shared,
+            StreamGroups groups,
+            UnsentResponses.Reader reader,
+            Sink sink) {
+        this.reader = reader;
         this.channel = channel;
         this.events = events;
         this.shared = shared;
@@ -56,9 +65,9 @@ final class EventStream implements StreamGroups.Waiter {
         this.sink = sink;
     }
 
-    /** Sends the first event, which has already been fetched, and waits for the next. */
+    /** Sends an event that has already been fetched, and waits for the next. */
     void begin(Event first) {
-        if (arrived(first)) {
+        if (!ended && arrived(first)) {
             groups.add(events, first.token(), this);
         }
     }
@@ -79,6 +88,11 @@ final class EventStream implements StreamGroups.Waiter {
             bytes = data.isPresent() ? shared.bytes(event, data.get()) : Unpooled.wrappedBuffer(COMMENT);
         } catch (RuntimeException | Error e) { // end the stream instead of silently skipping this event
             failed(e);
+            return false;
+        }
+        if (!reader.admitsWatch(bytes)) {
+            reader.awaitRoom(bytes.capacity(), () -> begin(event));
+            bytes.release();
             return false;
         }
         sink.send(bytes, data.isPresent());

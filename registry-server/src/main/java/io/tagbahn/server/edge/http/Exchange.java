@@ -18,6 +18,7 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
 import io.tagbahn.net.LocalNames;
+import io.tagbahn.net.UnsentResponses;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.limits.ResponseMemory;
@@ -43,9 +44,6 @@ final class Exchange {
 
     /** The largest body accepted before authentication, so that anonymous clients can tie up little memory. */
     private static final int UNAUTHENTICATED_BYTES_MAX = 4_096;
-
-    /** Responses up to this size are sent even at the memory limit. The limit on connections bounds them. */
-    private static final int SMALL_RESPONSE_BYTES_MAX = 1 << 16;
 
     private static final Set<Operation> POSTED_READS =
             EnumSet.of(Operation.TAG_DISCOVER, Operation.QUERY, Operation.WATCH, Operation.RESOURCE);
@@ -231,9 +229,6 @@ final class Exchange {
         if (operation.criticality().isEmpty()) {
             return Optional.empty();
         }
-        if (shared.counters.outboundBytes.get() > shared.limits.outboundBytesMax()) {
-            return Optional.of(response(memoryExhausted()));
-        }
         return gate.flatMap(loop -> loop.reject(operation, waitedNanos, nowNanos))
                 .map(shed -> response(Problems.of(new Overloaded(
                         OVERLOADED_MESSAGE,
@@ -349,8 +344,7 @@ final class Exchange {
     WebResponse render(Outcome outcome) {
         if (outcome instanceof Outcome.Done done) {
             try {
-                return withinMemory(
-                        shared.compressor.encode(done.reply().response().get(), this::acceptsGzip));
+                return shared.compressor.encode(done.reply().response().get(), this::acceptsGzip);
             } catch (RegistryException e) {
                 return failure(e);
             } catch (RuntimeException | Error e) {
@@ -366,18 +360,18 @@ final class Exchange {
     }
 
     /**
-     * Requests that were admitted together may all have large responses, and the connection copies each one that is on the heap.
-     * A response that has no other before it is sent whatever its size.
+     * Returns the response, or a refusal if there is no room for it. A body outside the heap needs none, because the
+     * connections share it. The caller of a write must learn that it took effect.
      */
-    private WebResponse withinMemory(WebResponse response) {
+    WebResponse withinMemory(WebResponse response, UnsentResponses.Reader reader) {
         ByteBuffer body = response.body();
-        long unsent = shared.counters.outboundBytes.get();
-        boolean fits = body.remaining() <= SMALL_RESPONSE_BYTES_MAX
-                || body.isDirect()
-                || unsent <= SMALL_RESPONSE_BYTES_MAX
-                || unsent + body.remaining() <= shared.limits.outboundBytesMax();
-        // The caller of a write must learn that it took effect.
-        return fits || !isRepeatable() ? response : response(memoryExhausted());
+        return isWatch() || body.isDirect() || !isRepeatable() || reader.admitsRead(body.remaining())
+                ? response
+                : response(memoryExhausted());
+    }
+
+    boolean isWatch() {
+        return operation == Operation.WATCH;
     }
 
     private boolean isRepeatable() {

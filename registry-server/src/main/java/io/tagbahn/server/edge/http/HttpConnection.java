@@ -31,6 +31,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.tagbahn.net.Addresses;
 import io.tagbahn.net.LoopTimes;
+import io.tagbahn.net.UnsentResponses;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -74,6 +75,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private final RequestBody body;
     private final HeadMemory heads;
     private final StallClock stall;
+    private final UnsentResponses.Reader reader;
     private final LoopTimes loopTimes;
     private final FlushBatch flushes;
     private State state = State.HEAD;
@@ -104,6 +106,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         this.body = new RequestBody(shared.counters.inboundBytes, shared.limits.inboundBytesMax());
         this.heads = new HeadMemory(shared.counters.headBytes, shared.limits);
         this.stall = new StallClock(shared.limits.stalledTimeout());
+        this.reader = shared.unsent.add(channel, () -> shared.counters.closed("stalled-reader"));
         this.decoder = new RequestDecoder(shared.limits.headBytesMax(), CHUNK_BYTES, this::arrived);
         this.sinceNanos = shared.ticker.getAsLong();
     }
@@ -293,7 +296,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             stream(of, streaming);
             return;
         }
-        WebResponse response = of.render(outcome);
+        WebResponse response = of.withinMemory(of.render(outcome), reader);
+        int size = response.body().remaining();
+        if (of.isWatch() && !reader.admitsWatch(size)) {
+            // It is rendered again then, so that it holds no memory meanwhile.
+            reader.awaitRoom(size, () -> respond(of, outcome));
+            return;
+        }
         body.release();
         if (!keepAlive || draining) {
             keepAlive = false;
@@ -340,8 +349,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 headers,
                 EmptyHttpHeaders.INSTANCE);
         shared.counters.responded(response.status());
-        shared.counters.outboundBytes.addAndGet(length);
-        return channel.write(http).addListener(sent -> shared.counters.outboundBytes.addAndGet(-length));
+        return reader.write(http, http.content());
     }
 
     private HttpHeaders headers(@Nullable Exchange of, String contentType, Map<String, String> ofRoute) {
@@ -371,7 +379,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         state = State.STREAMING;
         exchange = null; // a stream may last for days, and no longer needs the request
         EventStream started = new EventStream(
-                channel, streaming.events(), shared.events, shared.streamGroups(channel.eventLoop()), new Sink());
+                channel,
+                streaming.events(),
+                shared.events,
+                shared.streamGroups(channel.eventLoop()),
+                reader,
+                new Sink());
         stream = started;
         shared.counters.streams.incrementAndGet();
         if (of.isHead() || draining) {
@@ -391,10 +404,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             if (isEvent) {
                 shared.counters.events.increment();
             }
-            int length = bytes.readableBytes();
-            shared.counters.outboundBytes.addAndGet(length);
-            channel.writeAndFlush(new DefaultHttpContent(bytes))
-                    .addListener(sent -> shared.counters.outboundBytes.addAndGet(-length));
+            reader.write(new DefaultHttpContent(bytes), bytes);
+            channel.flush();
         }
 
         @Override
@@ -496,8 +507,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /** Closes the connection if one of its timeouts has expired. */
     void checkTime(long nowNanos) {
+        if (state == State.HEAD && !channel.isWritable()) {
+            sinceNanos = nowNanos; // the client is still reading the last response, so it is not idle
+        }
+        boolean isStalled = stall.isStalled(channel, nowNanos);
         long forNanos = nowNanos - sinceNanos;
-        if (stall.isStalled(channel, nowNanos)) {
+        if (isStalled) {
             close("stalled-reader");
         } else if (isAbandonedPoll() || (state == State.CLOSING && forNanos > LINGER_NANOS && channel.isWritable())) {
             channel.close();

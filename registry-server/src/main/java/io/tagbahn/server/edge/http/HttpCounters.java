@@ -20,8 +20,6 @@ final class HttpCounters {
     final AtomicLong inboundBytes = new AtomicLong();
     /** See {@link HeadMemory}. */
     final AtomicLong headBytes = new AtomicLong();
-    /** Bytes of responses not yet written to their sockets. */
-    final AtomicLong outboundBytes = new AtomicLong();
 
     private final Map<Integer, LongAdder> responses = new ConcurrentHashMap<>();
     private final Map<String, LongAdder> closed = new ConcurrentHashMap<>();

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * @param headBytesMax bytes of the request line, and of the headers
  * @param bodyBytesMax bytes of one request body
  * @param inboundBytesMax bytes of all request bodies in memory
- * @param outboundBytesMax bytes of all responses being sent
+ * @param outboundBytesMax bytes of all responses being sent, including those of the Thrift port
  * @param headTimeout the time from a request's first byte to the end of its headers
  * @param stalledTimeout how long an upload or a download may make almost no progress
  * @param idleTimeout how long an idle connection is kept

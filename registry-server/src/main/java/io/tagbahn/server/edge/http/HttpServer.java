@@ -16,6 +16,7 @@ import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.HandshakeQueue.Peer;
 import io.tagbahn.net.OpenConnections;
 import io.tagbahn.net.TlsProvider;
+import io.tagbahn.net.UnsentResponses;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.CallMeters;
 import java.io.UncheckedIOException;
@@ -103,6 +104,7 @@ public final class HttpServer implements AutoCloseable {
             Consumer<CallContext> authenticator,
             Predicate<InetAddress> isTrustedProxy,
             AdmissionController admission,
+            UnsentResponses unsent,
             CallMeters meters,
             HttpLimits limits,
             InstantSource clock,
@@ -111,7 +113,17 @@ public final class HttpServer implements AutoCloseable {
         return new HttpServer(
                 bind,
                 new HttpShared(
-                        isLocal, router, authenticator, isTrustedProxy, admission, meters, limits, loops, clock, tls));
+                        isLocal,
+                        router,
+                        authenticator,
+                        isTrustedProxy,
+                        admission,
+                        unsent,
+                        meters,
+                        limits,
+                        loops,
+                        clock,
+                        tls));
     }
 
     /** Returns the bound address. */

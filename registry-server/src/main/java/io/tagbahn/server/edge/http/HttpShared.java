@@ -9,6 +9,7 @@ import io.netty.util.concurrent.FastThreadLocal;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.TlsProvider;
+import io.tagbahn.net.UnsentResponses;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.CallMeters;
 import java.net.InetAddress;
@@ -39,6 +40,7 @@ final class HttpShared {
     final Consumer<CallContext> authenticator;
     final Predicate<InetAddress> isTrustedProxy;
     final AdmissionController admission;
+    final UnsentResponses unsent;
     final HttpMeters meters;
     final HttpLimits limits;
     final EventLoops loops;
@@ -67,6 +69,7 @@ final class HttpShared {
             Consumer<CallContext> authenticator,
             Predicate<InetAddress> isTrustedProxy,
             AdmissionController admission,
+            UnsentResponses unsent,
             CallMeters meters,
             HttpLimits limits,
             EventLoops loops,
@@ -80,6 +83,7 @@ final class HttpShared {
         this.isTrustedProxy = isTrustedProxy;
         this.meters = new HttpMeters(meters, router);
         this.admission = admission;
+        this.unsent = unsent;
         this.limits = limits;
         this.loops = loops;
         this.ticker = loops.nanoTicker();

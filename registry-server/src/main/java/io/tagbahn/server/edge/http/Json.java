@@ -50,7 +50,7 @@ public final class Json {
         });
     }
 
-    static WebResponse ok(Part part) {
+    public static WebResponse ok(Part part) {
         return response(200, part, Map.of());
     }
 

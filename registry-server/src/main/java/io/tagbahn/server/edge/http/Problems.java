@@ -13,6 +13,7 @@ import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.PartialHeartbeat;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Secrets;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Unauthorized;
@@ -60,6 +61,10 @@ public final class Problems {
             OptionalLong current,
             Optional<PartialHeartbeat> leases,
             Set<ErrorCause> causes) {
+
+        Problem {
+            detail = Secrets.redact(detail);
+        }
 
         static Problem of(int status, String name, String title, String detail) {
             return new Problem(
@@ -190,38 +195,39 @@ public final class Problems {
     /** Maps a registry error to its problem type and status. This is the only such mapping. */
     static Problem of(RegistryException error) {
         String detail = String.valueOf(error.getMessage());
-        if (error instanceof InvalidArgument e) {
-            return Problem.of(400, "invalid-argument", "Invalid argument", e.reason())
-                    .at(field(e.field()));
-        } else if (error instanceof InvalidServiceName) {
-            return Problem.of(400, "invalid-service-name", "Invalid service name", detail)
-                    .at("service");
-        } else if (error instanceof NoPeersAvailable) {
-            return Problem.of(404, "no-peers-available", "No live instances", detail);
-        } else if (error instanceof NotFound) {
-            Problem problem = Problem.of(404, "not-found", "Not found", detail);
-            return error.isDueTo(ErrorCause.UNKNOWN_NAMESPACE) ? problem.dueTo(ErrorCause.UNKNOWN_NAMESPACE) : problem;
-        } else if (error instanceof StaleGeneration e) {
-            return Problem.of(409, "stale-generation", "Stale generation", detail)
-                    .known(e.current());
-        } else if (error instanceof NotReady e) {
-            return Problem.of(503, "not-ready", "Node not ready", detail)
-                    .after(Optional.of(e.retryAfter().orElse(Duration.ofSeconds(1))));
-        } else if (error instanceof Overloaded e) {
-            return overloaded(e, detail);
-        } else if (error instanceof Unauthorized e) {
-            return switch (e.reason()) {
-                case NO_TOKEN -> Problem.of(401, "unauthorized", "Token required", detail);
-                case BAD_TOKEN -> Problem.of(401, "bad-token", "Invalid token", detail);
-                case NOT_ALLOWED ->
-                    Problem.of(403, "forbidden", "Permission denied", detail).with(e.leases());
-            };
-        } else if (error instanceof Unreachable) {
-            return Problem.of(503, "unreachable", "Node unreachable", detail).after(Optional.of(Duration.ofSeconds(1)));
-        } else if (error instanceof OutcomeUnknown) {
-            return Problem.of(504, "outcome-unknown", "Outcome unknown", detail);
-        }
-        return failed();
+        return switch (error) {
+            case InvalidArgument e ->
+                Problem.of(400, "invalid-argument", "Invalid argument", e.reason())
+                        .at(field(e.field()));
+            case InvalidServiceName _ ->
+                Problem.of(400, "invalid-service-name", "Invalid service name", detail)
+                        .at("service");
+            case NoPeersAvailable _ -> Problem.of(404, "no-peers-available", "No live instances", detail);
+            case NotFound _ -> {
+                Problem problem = Problem.of(404, "not-found", "Not found", detail);
+                yield error.isDueTo(ErrorCause.UNKNOWN_NAMESPACE)
+                        ? problem.dueTo(ErrorCause.UNKNOWN_NAMESPACE)
+                        : problem;
+            }
+            case StaleGeneration e ->
+                Problem.of(409, "stale-generation", "Stale generation", detail).known(e.current());
+            case NotReady e ->
+                Problem.of(503, "not-ready", "Node not ready", detail)
+                        .after(Optional.of(e.retryAfter().orElse(Duration.ofSeconds(1))));
+            case Overloaded e -> overloaded(e, detail);
+            case Unauthorized e ->
+                switch (e.reason()) {
+                    case NO_TOKEN -> Problem.of(401, "unauthorized", "Token required", detail);
+                    case BAD_TOKEN -> Problem.of(401, "bad-token", "Invalid token", detail);
+                    case NOT_ALLOWED ->
+                        Problem.of(403, "forbidden", "Permission denied", detail)
+                                .with(e.leases());
+                };
+            case Unreachable _ ->
+                Problem.of(503, "unreachable", "Node unreachable", detail).after(Optional.of(Duration.ofSeconds(1)));
+            case OutcomeUnknown _ -> Problem.of(504, "outcome-unknown", "Outcome unknown", detail);
+            default -> failed();
+        };
     }
 
     /** Translates a field name used by the services to the name used in HTTP bodies and parameters. */
@@ -274,7 +280,7 @@ public final class Problems {
         return Problem.of(412, "precondition-failed", "Precondition failed", detail);
     }
 
-    /** Returns the response to a change that {@code ifSafe} refused. It has the fields of the receipt as extensions. */
+    /** Returns the response to a change that was refused for its impact. It has the fields of the receipt as extensions. */
     public static WebResponse unsafeChange(String detail, Json.Part receiptFields) {
         return Problem.of(409, "unsafe-change", "Unsafe change", detail).response(Map.of(), receiptFields);
     }

@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.http;
 
 import io.netty.channel.Channel;
+import io.tagbahn.net.UnsentResponses;
 import java.time.Duration;
 
 /** Detects a client that has stopped reading: it must accept a minimum number of bytes in each interval. */
@@ -30,11 +31,12 @@ final class StallClock {
             waiting = false;
             return false;
         }
-        long left = channel.bytesBeforeWritable();
         if (waiting && nowNanos - sinceNanos < spanNanos) {
             return false;
         }
-        boolean stalled = waiting && bytesLeft - left < bytesMin;
+        long left = UnsentResponses.backlogBytes(channel);
+        // A backlog that has grown was written after the channel had become writable again.
+        boolean stalled = waiting && Math.abs(bytesLeft - left) < bytesMin;
         waiting = true;
         sinceNanos = nowNanos;
         bytesLeft = left;

@@ -87,6 +87,7 @@ public final class GossipEdge {
                         (arguments, call) -> {
                             ProtocolVersion.of(arguments.getMessage())
                                     .ifPresent(version -> versions.check(version, call.peer()));
+                            versions.checkRelease(arguments.getMessage(), call.peer());
                             return receiver.get().accept(HostPort.parse(arguments.getSender()), arguments.getMessage());
                         })
                 .build();

@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.peer;
 
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.server.gossip.ReleaseCheck;
 import io.tagbahn.server.protocol.ProtocolVersion;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -10,7 +11,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Rejects nodes with another {@linkplain ProtocolVersion protocol version}, and logs that at most once a minute. */
+/** Rejects nodes with another {@linkplain ProtocolVersion protocol version} or a {@linkplain ReleaseCheck distant release}, and logs that at most once a minute. */
 final class VersionCheck {
 
     private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
@@ -30,9 +31,7 @@ final class VersionCheck {
         if (version == ProtocolVersion.CURRENT) {
             return;
         }
-        long nowNanos = ticker.getAsLong();
-        long loggedNanos = loggedAtNanos.get();
-        if (nowNanos - loggedNanos >= LOG_INTERVAL_NANOS && loggedAtNanos.compareAndSet(loggedNanos, nowNanos)) {
+        if (isDueToLog()) {
             log.warn(
                     "rejected the node at {}: it uses cluster protocol version {}, and this node uses version {}",
                     from,
@@ -40,6 +39,22 @@ final class VersionCheck {
                     ProtocolVersion.CURRENT);
         }
         throw mismatch(version);
+    }
+
+    /** @throws Unauthorized if the sender of this membership message is more than one release away */
+    void checkRelease(byte[] message, SocketAddress from) {
+        ReleaseCheck.refusal(message).ifPresent(refusal -> {
+            if (isDueToLog()) {
+                log.warn("rejected the node at {}: {}", from, refusal.getMessage());
+            }
+            throw refusal;
+        });
+    }
+
+    private boolean isDueToLog() {
+        long nowNanos = ticker.getAsLong();
+        long loggedNanos = loggedAtNanos.get();
+        return nowNanos - loggedNanos >= LOG_INTERVAL_NANOS && loggedAtNanos.compareAndSet(loggedNanos, nowNanos);
     }
 
     static Unauthorized mismatch(int version) {

@@ -242,32 +242,31 @@ public final class WireCallerLog {
                 .setNames(query.terms())
                 .setConditions(selector.where().conditions())
                 .setTags(selector.tags().stream().map(Tag::spelling).toList());
-        if (query instanceof RecordedQuery.Everything listing) {
-            return wire.setKind(listing.withConcepts() ? CONCEPTS : EVERYTHING);
-        } else if (query instanceof RecordedQuery.Service service) {
-            return wire.setKind(service.anyCase() ? FOLDED_SERVICE : SERVICE);
-        } else if (query instanceof RecordedQuery.Semantic semantic) {
-            return wire.setKind(SEMANTIC).setNames(List.of()).setSemantic(WireSemantics.toWire(semantic.query()));
-        } else if (query instanceof RecordedQuery.ConsulName consul) {
-            consul.filter()
-                    .filter(filter -> !filter.equals(ConsulFilter.NONE))
-                    .ifPresent(filter -> wire.setConsulFilter(new LookupConsulFilter(
-                            filter.document().name(), filter.expression(), filter.nodeMeta(), filter.passing())));
-            return wire.setKind(
-                            consul.filter().map(ConsulFilter::isSelective).orElse(true)
-                                    ? FILTERED_CONSUL_NAME
-                                    : CONSUL_NAME)
-                    .setTags(consul.tags());
-        } else if (query instanceof RecordedQuery.DnsLabel) {
-            return wire.setKind(DNS_LABEL);
-        } else if (query instanceof RecordedQuery.EurekaVip vip) {
-            return wire.setKind(EUREKA_VIP)
-                    .setVipKind(
-                            vip.kind() == RecordedQuery.EurekaVip.Kind.EITHER
-                                    ? null
-                                    : vip.kind().name());
-        }
-        return wire.setKind(ENTRIES);
+        return switch (query) {
+            case RecordedQuery.Everything listing -> wire.setKind(listing.withConcepts() ? CONCEPTS : EVERYTHING);
+            case RecordedQuery.Service service -> wire.setKind(service.anyCase() ? FOLDED_SERVICE : SERVICE);
+            case RecordedQuery.Semantic semantic ->
+                wire.setKind(SEMANTIC).setNames(List.of()).setSemantic(WireSemantics.toWire(semantic.query()));
+            case RecordedQuery.ConsulName consul -> {
+                consul.filter()
+                        .filter(filter -> !filter.equals(ConsulFilter.NONE))
+                        .ifPresent(filter -> wire.setConsulFilter(new LookupConsulFilter(
+                                filter.document().name(), filter.expression(), filter.nodeMeta(), filter.passing())));
+                yield wire.setKind(
+                                consul.filter().map(ConsulFilter::isSelective).orElse(true)
+                                        ? FILTERED_CONSUL_NAME
+                                        : CONSUL_NAME)
+                        .setTags(consul.tags());
+            }
+            case RecordedQuery.DnsLabel _ -> wire.setKind(DNS_LABEL);
+            case RecordedQuery.EurekaVip vip ->
+                wire.setKind(EUREKA_VIP)
+                        .setVipKind(
+                                vip.kind() == RecordedQuery.EurekaVip.Kind.EITHER
+                                        ? null
+                                        : vip.kind().name());
+            default -> wire.setKind(ENTRIES);
+        };
     }
 
     private static RecordedQuery fromWire(LookupQuestion wire) {

@@ -30,28 +30,31 @@ public final class WireChange {
     }
 
     public static io.tagbahn.thrift.peer.Change toWire(Change change) {
-        if (change instanceof Change.RecordCopy copy) {
-            return io.tagbahn.thrift.peer.Change.record(record(copy));
-        } else if (change instanceof Change.PostedCopy copy) {
-            PostedCopy wire = new PostedCopy(WireInstance.toWire(copy.instance()), copy.entries(), copy.generation());
-            if (!copy.fingerprint().equals(RecordFingerprint.UNKNOWN)) {
-                wire.setFingerprint(copy.fingerprint().hash())
-                        .setRecordEntries(copy.fingerprint().entries());
+        return switch (change) {
+            case Change.RecordCopy copy -> io.tagbahn.thrift.peer.Change.record(record(copy));
+            case Change.PostedCopy copy -> {
+                PostedCopy wire =
+                        new PostedCopy(WireInstance.toWire(copy.instance()), copy.entries(), copy.generation());
+                if (!copy.fingerprint().equals(RecordFingerprint.UNKNOWN)) {
+                    wire.setFingerprint(copy.fingerprint().hash())
+                            .setRecordEntries(copy.fingerprint().entries());
+                }
+                yield io.tagbahn.thrift.peer.Change.posted(wire.setWord(override(copy.override()))
+                        .setOrigin(copy.origin())
+                        .setVerdict(verdict(copy.verdict())));
             }
-            return io.tagbahn.thrift.peer.Change.posted(wire.setWord(override(copy.override()))
-                    .setOrigin(copy.origin())
-                    .setVerdict(verdict(copy.verdict())));
-        } else if (change instanceof Change.Removal removal) {
-            Removal wire = new Removal(removal.id().value(), removal.generation());
-            if (removal.ended()) {
-                wire.setEnded(true);
+            case Change.Removal removal -> {
+                Removal wire = new Removal(removal.id().value(), removal.generation());
+                if (removal.ended()) {
+                    wire.setEnded(true);
+                }
+                if (removal.keptMillis() != Long.MAX_VALUE) {
+                    wire.setKeptMillis(removal.keptMillis());
+                }
+                yield io.tagbahn.thrift.peer.Change.removal(wire);
             }
-            if (removal.keptMillis() != Long.MAX_VALUE) {
-                wire.setKeptMillis(removal.keptMillis());
-            }
-            return io.tagbahn.thrift.peer.Change.removal(wire);
-        }
-        throw new IllegalArgumentException("no Thrift mapping for " + change);
+            default -> throw new IllegalArgumentException("no Thrift mapping for " + change);
+        };
     }
 
     /** @throws InvalidArgument if a change is invalid; the field names its index */

@@ -56,7 +56,8 @@ public final class WireLeaseEvents {
         return new LeaseEventFilter(
                 namespace,
                 Optional.ofNullable(wire.getEventService()).map(ServiceName::new),
-                ids.stream().map(InstanceId::new).collect(Collectors.toSet()));
+                ids.stream().map(InstanceId::new).collect(Collectors.toSet()),
+                wire.isFormerRecords());
     }
 
     static LeaseEvents toWire(LeaseEventPage page) {

@@ -62,7 +62,7 @@ final class WireMatch {
                         response.diagnostics(),
                         response.nearMisses())
                 .setTermWarnings(WireDiagnostics.termWarnings(response.diagnostics()))
-                .setResolvesNames(response.resolvesNames())
+                .setResolvesNames(true)
                 .setFingerprints(views.fingerprints())
                 .setRetagged(WireViews.toWire(response.retagged()))
                 .setDrops(WireViews.details(response.retagged()));
@@ -91,7 +91,6 @@ final class WireMatch {
                 found,
                 WireDiagnostics.fromWire(wire.getDiagnostics(), wire.getTermWarnings()),
                 wire.getNearMisses(),
-                wire.isResolvesNames(),
                 WireViews.retagged(wire.getRetagged(), wire.getDrops()));
     }
 }

@@ -13,19 +13,22 @@ final class WireRegisterCommand {
 
     /** Decodes a registration. Its tags are not parsed again, because the coordinator has done that. */
     static RegisterCommand command(RegisterQuery wire) {
+        boolean usesCopyRoom = wire.isRestored();
         return new RegisterCommand(
                 WireInstance.fromWire(wire.getInstance()),
                 wire.getServiceTags(),
                 WireLease.lease(wire),
                 WireLease.fromWire(wire.getMode()),
                 WireLease.generation(wire),
-                WireLease.registrant(wire));
+                WireLease.registrant(usesCopyRoom ? wire.deepCopy().setRestored(false) : wire),
+                usesCopyRoom);
     }
 
     static RegisterQuery toWire(RegisterCommand command) {
-        return WireLease.withRegistrant(
+        RegisterQuery wire = WireLease.withRegistrant(
                 WireLease.query(
                         command.instance(), command.tags(), command.lease(), command.mode(), command.generation()),
                 command.registrant());
+        return command.usesCopyRoom() ? wire.setRestored(true) : wire;
     }
 }

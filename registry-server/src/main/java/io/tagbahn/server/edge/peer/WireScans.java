@@ -2,7 +2,6 @@
 package io.tagbahn.server.edge.peer;
 
 import io.tagbahn.model.Host;
-import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.GroupCount;
@@ -28,11 +27,12 @@ final class WireScans {
 
     static io.tagbahn.thrift.peer.RecordFilter toWire(RecordFilter filter) {
         return new io.tagbahn.thrift.peer.RecordFilter(
-                filter.ids().toList(),
-                filter.services().toList(),
-                filter.entries().toList(),
-                filter.classes().toList(),
-                filter.terms().toList());
+                        filter.ids().toList(),
+                        filter.services().toList(),
+                        filter.entries().toList(),
+                        filter.classes().toList(),
+                        filter.terms().toList())
+                .setAddresses(filter.addresses().toList());
     }
 
     static Optional<RecordFilter> filter(Caller request) {
@@ -42,10 +42,11 @@ final class WireScans {
                         new HashCodes(wire.getServices()),
                         new HashCodes(wire.getEntries()),
                         new HashCodes(wire.getClasses()),
-                        new HashCodes(wire.getTerms())));
+                        new HashCodes(wire.getTerms()),
+                        new HashCodes(wire.isSetAddresses() ? wire.getAddresses() : List.of())));
     }
 
-    /** Returns empty for counts by service, which every release understands. */
+    /** Returns empty for counts by service, which are the default. */
     static Optional<io.tagbahn.thrift.peer.Grouping> toWire(Grouping grouping) {
         if (grouping.kind() == Grouping.Kind.SERVICE) {
             return Optional.empty();
@@ -55,7 +56,7 @@ final class WireScans {
         return Optional.of(wire);
     }
 
-    /** A grouping of a later release is ignored. The response then has no groups, which tells the caller. */
+    /** A grouping of a later release is ignored. The response then has no groups, which tells that release. */
     static Grouping grouping(Caller request) {
         return Optional.ofNullable(request.getGrouping())
                 .flatMap(wire -> Stream.of(Grouping.Kind.values())
@@ -84,12 +85,7 @@ final class WireScans {
         return wire;
     }
 
-    /** @throws RegistryFault that reports an unknown method, if the node has ignored the grouping */
-    static CountPage fromWire(ServiceCounts wire, Grouping grouping) {
-        if (grouping.kind() != Grouping.Kind.SERVICE && !wire.isSetGroups()) {
-            throw RegistryFault.unknownMethod(
-                    "the node runs a release that counts only by service", new UnsupportedOperationException());
-        }
+    static CountPage fromWire(ServiceCounts wire) {
         Map<InstanceGroup, GroupCount> groups = new HashMap<>();
         for (int i = 0; i < wire.getServicesSize(); i++) {
             ServiceSummary service = WireInventory.fromWire(wire.getServices().get(i));

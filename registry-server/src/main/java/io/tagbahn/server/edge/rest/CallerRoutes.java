@@ -79,6 +79,9 @@ final class CallerRoutes {
         json.writeBooleanField("interactive", row.interactive());
         json.writeBooleanField("monitor", row.monitor());
         json.writeBooleanField("infers", row.infers());
+        if (!row.firstChoice().isEmpty()) {
+            JsonViews.texts(json, "firstChoice", row.firstChoice());
+        }
         json.writeEndObject();
     }
 }

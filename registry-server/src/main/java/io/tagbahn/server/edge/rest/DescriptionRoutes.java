@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.rest;
 
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.semantics.internal.syntax.TurtlePrecheck;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
@@ -31,11 +33,20 @@ final class DescriptionRoutes {
                         Optional.of(call.contentType()),
                         call.nonEmpty("provider"),
                         call.context())
+                .thenApply(DescriptionRoutes::requireWhole)
                 .thenApply(converted -> HttpReply.json(json -> {
                     json.writeStartObject();
                     JsonViews.texts(json, "tags", converted.tags());
                     JsonViews.texts(json, "warnings", converted.warnings());
                     json.writeEndObject();
                 }));
+    }
+
+    private static DescriptionService.Converted requireWhole(DescriptionService.Converted converted) {
+        if (converted.warnings().contains(TurtlePrecheck.NO_LINE_BREAKS)) {
+            throw new InvalidArgument(
+                    "document", TurtlePrecheck.NO_LINE_BREAKS + ". If it is complete, end it with a line break");
+        }
+        return converted;
     }
 }

@@ -340,7 +340,9 @@ final class InstanceRoutes {
     /** A result that the filter has emptied proves as little as one that was empty. */
     private static void checkNothingIsHidden(Degradable result, Collection<List<InstanceView>> filtered) {
         if (result.mayBeIncomplete() && filtered.stream().allMatch(List::isEmpty)) {
-            throw new NotReady("no instance matches, but instances may be missing; retry later", Optional.empty());
+            throw new NotReady(
+                    "no instance matches, but instances may be missing; retry later, or name the nodes that are gone for good in cluster.lost-nodes",
+                    Optional.empty());
         }
     }
 

@@ -18,7 +18,7 @@ import io.tagbahn.model.NodeReport;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.TagWarning;
-import io.tagbahn.semantics.description.DescriptionText;
+import io.tagbahn.semantics.internal.description.DescriptionText;
 import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.service.lookup.SemanticDiscoverResult;

@@ -130,7 +130,8 @@ final class PrometheusSdRoutes {
     private static void checkComplete(Degradable result) {
         if (result.mayBeIncomplete()) {
             throw new NotReady(
-                    "targets may be missing, because some nodes did not respond or have only part of their data; retry later",
+                    "targets may be missing, because some nodes did not respond, are cut off or have only part of their data;"
+                            + " retry later, or name the nodes that are gone for good in cluster.lost-nodes",
                     Optional.empty());
         }
     }

@@ -7,6 +7,7 @@ import io.tagbahn.model.OntologyImpact;
 import io.tagbahn.model.OntologyReceipt;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Problems;
+import io.tagbahn.server.service.ontology.ChangeResult;
 import java.io.IOException;
 
 /** The response to an upload or removal of an ontology. */
@@ -14,11 +15,12 @@ final class ReceiptView {
 
     private ReceiptView() {}
 
-    static HttpReply reply(OntologyReceipt receipt) {
+    static HttpReply reply(ChangeResult result) {
+        OntologyReceipt receipt = result.receipt();
         if (receipt.refused()) {
-            String reason = receipt.impact().orElseThrow().refusalReason();
-            return HttpReply.of(
-                    () -> Problems.unsafeChange(reason + "; nothing was changed", json -> fields(json, receipt)));
+            String detail = result.harmRefusal()
+                    .orElseGet(() -> receipt.impact().orElseThrow().refusalReason() + "; nothing was changed");
+            return HttpReply.of(() -> Problems.unsafeChange(detail, json -> fields(json, receipt)));
         }
         return HttpReply.json(json -> {
             json.writeStartObject();

@@ -37,6 +37,7 @@ import java.util.concurrent.CompletionStage;
 final class SemanticRoutes {
 
     private static final String GZIP = "gzip";
+    private static final String FORCE = "force";
     private static final String ONTOLOGIES = "/v1/ontologies";
     private static final String ONTOLOGY = ONTOLOGIES + "/{iri}";
 
@@ -65,8 +66,8 @@ final class SemanticRoutes {
                 new ConceptRoute(ontologies).route(),
                 new Route("GET", ONTOLOGIES, Set.of(), Operation.LIST_ONTOLOGIES, this::list),
                 new Route("GET", ONTOLOGY, Set.of("format"), Operation.GET_ONTOLOGY, this::get),
-                new Route("PUT", ONTOLOGY, ChangeParameters.NAMES, Operation.PUT_ONTOLOGY, this::put),
-                new Route("DELETE", ONTOLOGY, ChangeParameters.NAMES, Operation.REMOVE_ONTOLOGY, this::remove));
+                new Route("PUT", ONTOLOGY, ChangeParameters.and(FORCE), Operation.PUT_ONTOLOGY, this::put),
+                new Route("DELETE", ONTOLOGY, ChangeParameters.and(FORCE), Operation.REMOVE_ONTOLOGY, this::remove));
     }
 
     /** Builds a semantic query from the request's parameters. */
@@ -163,26 +164,27 @@ final class SemanticRoutes {
                 .map(text -> text.strip().toLowerCase(Locale.ROOT))
                 .filter(text -> !text.isEmpty() && !text.equals("identity"));
         OntologyPut put = new OntologyPut(
-                iri(call), call.request().body(), call.contentType(), encoding, ChangeParameters.of(call));
+                iri(call),
+                call.request().body(),
+                call.contentType(),
+                encoding,
+                ChangeParameters.of(call),
+                call.flag(FORCE));
         return ontologies
                 .put(put, condition(call), call.context())
                 .exceptionallyCompose(SemanticRoutes::preconditionFailed)
                 .thenApply(ReceiptView::reply);
     }
 
-    /** A request without parameters gets no receipt, because its clients expect the status 204. */
+    /** A request that sets no other parameter than {@code force} gets no receipt, because its clients expect the status 204. */
     private CompletionStage<HttpReply> remove(HttpCall call) {
-        if (ChangeParameters.NAMES.stream()
-                .anyMatch(name -> !call.parameters(name).isEmpty())) {
-            return ontologies
-                    .remove(iri(call), ChangeParameters.of(call), condition(call), call.context())
-                    .exceptionallyCompose(SemanticRoutes::preconditionFailed)
-                    .thenApply(ReceiptView::reply);
-        }
+        boolean wantsReceipt = ChangeParameters.NAMES.stream()
+                .anyMatch(name -> !call.parameters(name).isEmpty());
         return ontologies
-                .remove(iri(call), condition(call), call.context())
+                .remove(iri(call), ChangeParameters.of(call), call.flag(FORCE), condition(call), call.context())
                 .exceptionallyCompose(SemanticRoutes::preconditionFailed)
-                .thenApply(done -> HttpReply.noContent());
+                .thenApply(result ->
+                        wantsReceipt || result.receipt().refused() ? ReceiptView.reply(result) : HttpReply.noContent());
     }
 
     private static String entityTag(String contentHash, boolean gzip) {

@@ -10,16 +10,20 @@ import io.tagbahn.model.Locality;
 import io.tagbahn.model.Origin;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.Where;
+import io.tagbahn.net.UnsentResponses;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.Events;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
+import io.tagbahn.server.edge.http.Json;
 import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.edge.http.WebResponse;
 import io.tagbahn.server.service.lookup.WatchService;
 import io.tagbahn.server.watch.Delta;
 import io.tagbahn.text.Sha256;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -30,7 +34,9 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The routes for watches and the catalog, as a long poll or as server-sent events. */
 final class WatchRoutes {
@@ -40,7 +46,15 @@ final class WatchRoutes {
 
     private static final Set<String> POLL = Set.of("token", "waitMillis", "delta");
 
+    private static final int RECENT_MAX = 64;
+
     private final WatchService watches;
+
+    /** One change wakes all polls of a result, so they share its JSON. It is held weakly, and needs no memory budget. */
+    private final AtomicReferenceArray<@Nullable WeakReference<Rendered>> recent =
+            new AtomicReferenceArray<>(RECENT_MAX);
+
+    private record Rendered(EventKey key, WebResponse response) {}
 
     WatchRoutes(WatchService watches) {
         this.watches = watches;
@@ -114,7 +128,7 @@ final class WatchRoutes {
                 WatchService.Position position, Optional<Duration> wait, CallContext context);
     }
 
-    private static CompletionStage<HttpReply> reply(HttpCall call, Poll poll, boolean explained) {
+    private CompletionStage<HttpReply> reply(HttpCall call, Poll poll, boolean explained) {
         JoinedParameters joined = JoinedParameters.of(call);
         boolean takesDelta = call.flag("delta");
         if (call.wantsEvents()) {
@@ -131,7 +145,21 @@ final class WatchRoutes {
                                             : Optional.empty())));
         }
         return poll.next(new WatchService.Position(call.token(), takesDelta), call.millis("waitMillis"), call.context())
-                .thenApply(update -> HttpReply.json(json -> write(json, update, explained, joined)));
+                .thenApply(update -> HttpReply.of(() -> render(new EventKey(update, explained, joined))));
+    }
+
+    private WebResponse render(EventKey key) {
+        int slot = Math.floorMod(key.update().token().hashCode(), RECENT_MAX);
+        WeakReference<Rendered> reference = recent.get(slot);
+        Rendered known = reference == null ? null : reference.get();
+        if (known != null && known.key().equals(key)) {
+            return known.response();
+        }
+        WebResponse response = Json.ok(json -> write(json, key.update(), key.explained(), key.joined()));
+        if (response.body().remaining() > UnsentResponses.SMALL_BYTES_MAX) {
+            recent.set(slot, new WeakReference<>(new Rendered(key, response)));
+        }
+        return response;
     }
 
     /** The cache key of an event: everything that determines its JSON. */

@@ -2,7 +2,7 @@
 package io.tagbahn.server.edge.sparql;
 
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.semantics.sparql.Budget;
+import io.tagbahn.semantics.internal.sparql.Budget;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -8,7 +8,7 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Ontology;
-import io.tagbahn.semantics.sparql.Budget;
+import io.tagbahn.semantics.internal.sparql.Budget;
 import io.tagbahn.server.service.ontology.OntologyService;
 import java.lang.ref.SoftReference;
 import java.time.Duration;

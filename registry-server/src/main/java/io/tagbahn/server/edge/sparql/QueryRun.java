@@ -4,7 +4,8 @@ package io.tagbahn.server.edge.sparql;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.OntologyInfo;
-import io.tagbahn.semantics.sparql.Budget;
+import io.tagbahn.semantics.internal.sparql.Budget;
+import io.tagbahn.semantics.internal.sparql.ProviderQuery;
 import io.tagbahn.server.edge.http.WebResponse;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -47,15 +48,14 @@ final class QueryRun {
     private final Budget budget;
 
     /**
-     * @param snapshot the source of the default graph
-     * @param inferred resolves the inference predicates
+     * @param registry the default graph, which presents the snapshot
      */
     QueryRun(
             SparqlRequest request,
             Query query,
             ResultFormat format,
             RegistrySnapshot snapshot,
-            InferredMatches inferred,
+            RegistryGraph registry,
             OntologyGraphs ontologies,
             CallContext context,
             SparqlTerms config,
@@ -66,7 +66,7 @@ final class QueryRun {
         this.snapshot = snapshot;
         this.config = config;
         this.budget = budget;
-        DatasetGraph all = new DatasetGraphMapLink(new RegistryGraph(snapshot, inferred, budget));
+        DatasetGraph all = new DatasetGraphMapLink(registry);
         for (OntologyInfo info : snapshot.ontologies()) {
             all.addGraph(RegistryVocabulary.iri(info.iri().value()), ontologies.graph(info, context, budget));
         }
@@ -112,7 +112,14 @@ final class QueryRun {
             }
         } else if (query.isSelectType()) {
             try (QueryExec execution = execution(query)) {
-                ResultsWriter.create().lang(format.table()).write(out, limited(execution.select()));
+                RowSet rows = execution.select();
+                if (!rows.hasNext() && isSelector()) {
+                    throw new InvalidArgument(
+                            "query",
+                            "this is a selector, and finds nothing here, because descriptions are not asserted in this"
+                                    + " endpoint's graph; save it to a file, and run 'tagbahn discover --sparql FILE'");
+                }
+                ResultsWriter.create().lang(format.table()).write(out, limited(rows));
             }
         } else {
             Graph graph = query.isConstructType() ? constructed() : described();
@@ -125,6 +132,20 @@ final class QueryRun {
             }
         }
         return new WebResponse(200, format.contentType(), out.buffer(), headers.get());
+    }
+
+    /** Returns whether a caller could select hosts with the query, and it uses neither the registry's vocabulary nor an ontology's graph. */
+    private boolean isSelector() {
+        if (!query.getResultVars().contains("provider")
+                || !request.defaultGraphs().isEmpty()) {
+            return false;
+        }
+        try {
+            return new ProviderQuery(request.query())
+                    .iris().stream().noneMatch(iri -> iri.startsWith(RegistryVocabulary.NAMESPACE));
+        } catch (InvalidArgument e) {
+            return false; // it uses something that no selector may, such as FROM or GRAPH
+        }
     }
 
     private QueryExec execution(Query executed) {

@@ -159,7 +159,7 @@ record SparqlRequest(
             int equals = pair.indexOf('=');
             String name = decoded(equals < 0 ? pair : pair.substring(0, equals));
             String value = equals < 0 ? "" : decoded(pair.substring(equals + 1));
-            parameters.computeIfAbsent(name, unused -> new ArrayList<>(1)).add(value);
+            parameters.computeIfAbsent(name, _ -> new ArrayList<>(1)).add(value);
         }
         return parameters;
     }

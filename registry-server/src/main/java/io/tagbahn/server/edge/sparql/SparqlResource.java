@@ -4,20 +4,23 @@ package io.tagbahn.server.edge.sparql;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
-import io.tagbahn.semantics.Jena;
-import io.tagbahn.semantics.sparql.Budget;
-import io.tagbahn.semantics.sparql.CheckedQuery;
+import io.tagbahn.semantics.internal.Jena;
+import io.tagbahn.semantics.internal.sparql.Budget;
+import io.tagbahn.semantics.internal.sparql.CheckedQuery;
+import io.tagbahn.server.edge.http.DegradedHeaders;
 import io.tagbahn.server.edge.http.Json;
 import io.tagbahn.server.edge.http.WebRequest;
 import io.tagbahn.server.edge.http.WebResource;
 import io.tagbahn.server.edge.http.WebResponse;
 import io.tagbahn.server.service.Services;
+import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.service.lookup.QueryService;
 import io.tagbahn.text.Causes;
 import java.nio.ByteBuffer;
@@ -56,11 +59,7 @@ public final class SparqlResource implements WebResource, AutoCloseable {
     /** Age of the snapshot that the query ran against, in milliseconds. */
     static final String AGE_HEADER = "tagbahn-age-millis";
 
-    /** Present if the snapshot may be incomplete. */
-    static final String DEGRADED_HEADER = "tagbahn-degraded";
-
-    static final String DEGRADED_REASON_HEADER = "tagbahn-degraded-reason";
-
+    private final RequestGuard guard;
     private final RegistryReader reader;
     private final QueryService queries;
     private final OntologyGraphs ontologies;
@@ -70,6 +69,7 @@ public final class SparqlResource implements WebResource, AutoCloseable {
     private final ThreadPoolExecutor threads;
 
     public SparqlResource(Services services, SparqlTerms config, LongSupplier ticker, InstantSource clock) {
+        this.guard = services.guard();
         this.queries = services.queries();
         this.config = config;
         this.ticker = ticker;
@@ -183,20 +183,28 @@ public final class SparqlResource implements WebResource, AutoCloseable {
                             : "result sets are available as application/sparql-results+json, "
                                     + "application/sparql-results+xml, text/csv and text/tab-separated-values");
         }
+        Namespace namespace = guard.namespace(context);
         RegistrySnapshot snapshot = reader.snapshot(context, budget);
         long ageNanos = snapshot.ageNanos(ticker.getAsLong());
-        InferredMatches inferred = new InferredMatches(queries, context);
-        return new QueryRun(request, query, format.get(), snapshot, inferred, ontologies, context, config, budget)
-                .execute(() -> headers(ageNanos, snapshot.degradedReason().worst(inferred.degradedReason())));
+        InferredMatches inferred = new InferredMatches(queries, snapshot.tables(), context);
+        LeaseEnds leases = new LeaseEnds(reader, snapshot, context, budget);
+        RegistryGraph registry = new RegistryGraph(snapshot, inferred, leases, budget);
+        try {
+            return new QueryRun(request, query, format.get(), snapshot, registry, ontologies, context, config, budget)
+                    .execute(() -> headers(
+                            ageNanos,
+                            snapshot.degradedReason()
+                                    .worst(inferred.degradedReason())
+                                    .worst(leases.degradedReason())));
+        } finally {
+            reader.chargeIndexes(namespace);
+        }
     }
 
     private static Map<String, String> headers(long ageNanos, DegradedReason reason) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put(AGE_HEADER, Long.toString(TimeUnit.NANOSECONDS.toMillis(ageNanos)));
-        if (reason.isDegraded()) {
-            headers.put(DEGRADED_HEADER, "true");
-            headers.put(DEGRADED_REASON_HEADER, reason.name());
-        }
+        headers.putAll(DegradedHeaders.of(reason));
         headers.put("vary", "accept");
         return headers;
     }
@@ -228,5 +236,6 @@ public final class SparqlResource implements WebResource, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        reader.clear();
     }
 }

@@ -13,7 +13,7 @@ import java.time.Duration;
  * @param rows maximum rows or triples in a result
  * @param answerBytes maximum size of a result
  * @param rowsHeld maximum total rows that a query may keep in memory to sort, group, join or deduplicate
- * @param copyAge how long a registry snapshot is reused
+ * @param copyAge the age at which a registry snapshot is brought up to date
  * @param copyBytes approximate memory limit for the snapshot
  * @param ontologyTriples maximum total triples of the ontologies cached for queries
  */

@@ -31,6 +31,7 @@ final class BackupEdge {
                         Discovery.exportAdminState_result::setSuccess,
                         (arguments, call) -> backup.export(
                                         Optional.ofNullable(arguments.getQuery().getCursor()),
+                                        arguments.getQuery().isWithCleared(),
                                         admission.admitWithAddress(
                                                 arguments.getQuery().getContext(), call))
                                 .thenApply(WireBackup::toWire))

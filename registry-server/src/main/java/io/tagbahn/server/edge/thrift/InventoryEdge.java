@@ -7,18 +7,29 @@ import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.ListedInstance;
+import io.tagbahn.model.Selector;
+import io.tagbahn.model.Tag;
+import io.tagbahn.model.Where;
 import io.tagbahn.rpc.RpcService;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.edge.ThriftMethods;
 import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.listing.RegistrationsPage;
+import io.tagbahn.server.protocol.IsolationMarking;
 import io.tagbahn.server.service.lookup.CallersService;
 import io.tagbahn.server.service.lookup.RegistrationsService;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.ListInstancesQuery;
+import io.tagbahn.thrift.WatchTarget;
 import io.tagbahn.thrift.WithdrawnQuery;
 import io.tagbahn.wire.WireCallers;
+import io.tagbahn.wire.WireInstance;
 import io.tagbahn.wire.WireInventory;
 import io.tagbahn.wire.WireOverrides;
+import io.tagbahn.wire.WireQuery;
+import io.tagbahn.wire.WireSemantics;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
@@ -38,6 +49,7 @@ final class InventoryEdge {
                 (arguments, call) -> registrations
                         .services(
                                 WireInventory.fromWire(arguments.getQuery()),
+                                marking(arguments.getQuery().isIgnoreIsolation()),
                                 admission.admit(arguments.getQuery().getContext(), call))
                         .thenApply(WireInventory::toWire));
         service.method(
@@ -66,12 +78,9 @@ final class InventoryEdge {
                 Discovery.findWithdrawn_args::new,
                 Discovery.findWithdrawn_result::new,
                 Discovery.findWithdrawn_result::setSuccess,
-                (arguments, call) -> registrations
-                        .withdrawn(
-                                arguments.getQuery().getInstanceIds(),
-                                Optional.of(arguments.getQuery())
-                                        .filter(WithdrawnQuery::isSetIgnoreChecks)
-                                        .map(WithdrawnQuery::isIgnoreChecks),
+                (arguments, call) -> withdrawn(
+                                registrations,
+                                arguments.getQuery(),
                                 admission.admit(arguments.getQuery().getContext(), call))
                         .thenApply(ids -> ids.stream().map(InstanceId::value).toList()));
         service.method(
@@ -104,7 +113,12 @@ final class InventoryEdge {
         }
         CompletionStage<RegistrationsPage> found = query.isSetInstanceIds()
                 ? registrations.find(query.getInstanceIds(), context)
-                : registrations.search(selector, Optional.ofNullable(query.getCursor()), limit, context);
+                : registrations.search(
+                        selector,
+                        Optional.ofNullable(query.getCursor()),
+                        limit,
+                        marking(query.isIgnoreIsolation()),
+                        context);
         return found.thenApply(page -> new InstancesPage(
                 page.registrations().stream().map(InventoryEdge::listed).toList(),
                 page.nextCursor(),
@@ -128,5 +142,39 @@ final class InventoryEdge {
                 registration.failingSince(),
                 Optional.of(registration.lease()),
                 registration.weightInfo());
+    }
+
+    private static CompletionStage<List<InstanceId>> withdrawn(
+            RegistrationsService registrations, WithdrawnQuery query, CallContext context) {
+        if (query.isSetRefused()) {
+            return registrations.displaced(
+                    WireInstance.fromWire(query.getRefused()), query.getRefusedMillisAgo(), context);
+        }
+        Map<String, String> listedUnder = query.isSetListedUnder() ? query.getListedUnder() : Map.of();
+        listedUnder.values().forEach(tag -> Tag.parseAll("listedUnder", List.of(tag)));
+        return registrations.withdrawn(
+                query.getInstanceIds(),
+                Optional.of(query).filter(WithdrawnQuery::isSetIgnoreChecks).map(WithdrawnQuery::isIgnoreChecks),
+                Optional.ofNullable(query.getTarget()).map(InventoryEdge::fromWire),
+                listedUnder,
+                context);
+    }
+
+    private static RecordedQuery fromWire(WatchTarget target) {
+        if (target.isSetServiceTags()) {
+            List<String> entries = Tag.parseAll("target.serviceTags", target.getServiceTags()).stream()
+                    .map(Tag::spelling)
+                    .toList();
+            return new RecordedQuery.Entries(entries, Where.NONE);
+        } else if (target.isSetSemantic()) {
+            return new RecordedQuery.Semantic(WireSemantics.fromWire(target.getSemantic()), Selector.NONE);
+        } else if (target.isSetQuery()) {
+            return new RecordedQuery.Compound(WireQuery.fromWire(target.getQuery()));
+        }
+        throw new InvalidArgument("target", "must set one of serviceTags, semantic and query");
+    }
+
+    private static IsolationMarking marking(boolean ignoresIsolation) {
+        return ignoresIsolation ? IsolationMarking.IGNORED : IsolationMarking.MARKED;
     }
 }

@@ -32,11 +32,16 @@ final class OverloadResponses {
             "large requests in progress have reached their limit of memory on this node, and this one was not executed; retry,"
                     + " or raise the heap with -Xmx, or rpc.inbound-bytes";
 
+    private static final String NO_ROOM_MESSAGE =
+            "responses that clients have not read have reached their limit of memory on this node; retry,"
+                    + " or raise the heap with -Xmx, or http.outbound-bytes";
+
     private static final Map<String, OverloadResponses> BY_METHOD = byMethod();
 
     private final Operation operation;
     private final Optional<EncodedResponse> elsewhere;
     private final EncodedResponse outOfMemory;
+    private final EncodedResponse noRoom;
     private final List<Optional<EncodedResponse>> later = new ArrayList<>();
 
     private <R extends TBase<R, F>, F extends TFieldIdEnum> OverloadResponses(Operation operation, Supplier<R> result) {
@@ -44,6 +49,9 @@ final class OverloadResponses {
         this.elsewhere = response(result, MESSAGE, Signal.TRY_ELSEWHERE, Optional.empty());
         this.outOfMemory = response(
                         result, MEMORY_MESSAGE, Signal.RETRY_AFTER, Optional.of(Duration.ofMillis(WAITS_MILLIS[0])))
+                .orElseThrow();
+        this.noRoom = response(
+                        result, NO_ROOM_MESSAGE, Signal.RETRY_AFTER, Optional.of(Duration.ofMillis(WAITS_MILLIS[0])))
                 .orElseThrow();
         for (long millis : WAITS_MILLIS) {
             later.add(response(result, MESSAGE, Signal.RETRY_AFTER, Optional.of(Duration.ofMillis(millis))));
@@ -107,6 +115,10 @@ final class OverloadResponses {
 
     EncodedResponse outOfMemory() {
         return outOfMemory;
+    }
+
+    EncodedResponse noRoom() {
+        return noRoom;
     }
 
     /** Returns the response with the shortest retry delay of at least {@code millis}, capped at the longest delay. */

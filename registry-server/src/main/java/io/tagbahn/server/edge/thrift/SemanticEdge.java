@@ -6,7 +6,6 @@ import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.OntologyDocument;
-import io.tagbahn.model.OntologyReceipt;
 import io.tagbahn.model.Selector;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
@@ -14,6 +13,7 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.edge.ThriftMethods;
 import io.tagbahn.server.service.lookup.QueryService;
 import io.tagbahn.server.service.lookup.SemanticDiscoverResult;
+import io.tagbahn.server.service.ontology.ChangeResult;
 import io.tagbahn.server.service.ontology.DescriptionService;
 import io.tagbahn.server.service.ontology.OntologyPut;
 import io.tagbahn.server.service.ontology.OntologyService;
@@ -109,13 +109,17 @@ final class SemanticEdge {
                 Discovery.putOntology_args::new,
                 Discovery.putOntology_result::new,
                 Discovery.putOntology_result::setSuccess,
-                (arguments, call) -> put(arguments.getQuery(), call).thenApply(WireOntology::toWire));
+                (arguments, call) -> put(arguments.getQuery(), call)
+                        .thenApply(ChangeResult::orThrow)
+                        .thenApply(WireOntology::toWire));
         service.method(
                 "changeOntology",
                 Discovery.changeOntology_args::new,
                 Discovery.changeOntology_result::new,
                 Discovery.changeOntology_result::setSuccess,
-                (arguments, call) -> change(arguments.getQuery(), call).thenApply(WireOntology::toWire));
+                (arguments, call) -> change(arguments.getQuery(), call)
+                        .thenApply(ChangeResult::orThrow)
+                        .thenApply(WireOntology::toWire));
         service.method(
                 "getOntology",
                 Discovery.getOntology_args::new,
@@ -134,9 +138,14 @@ final class SemanticEdge {
                 "removeOntology",
                 Discovery.removeOntology_args::new,
                 Discovery.removeOntology_result::new,
-                (arguments, call) -> ontologies.remove(
-                        WireOntology.iri(arguments.getQuery().getIri()),
-                        admission.admitWithAddress(arguments.getQuery().getContext(), call)));
+                (arguments, call) -> ontologies
+                        .remove(
+                                WireOntology.iri(arguments.getQuery().getIri()),
+                                ChangeOptions.APPLY,
+                                arguments.getQuery().isForce(),
+                                OntologyService.Condition.NONE,
+                                admission.admitWithAddress(arguments.getQuery().getContext(), call))
+                        .thenAccept(ChangeResult::orThrow));
     }
 
     private CompletionStage<SemanticResult> semanticDiscover(SemanticQuery wire, RpcCall call) {
@@ -161,17 +170,18 @@ final class SemanticEdge {
         return result;
     }
 
-    private CompletionStage<OntologyReceipt> put(PutOntologyQuery query, RpcCall call) {
+    private CompletionStage<ChangeResult> put(PutOntologyQuery query, RpcCall call) {
         OntologyPut put = new OntologyPut(
                 WireOntology.iri(query.getIri()),
                 ByteBuffer.wrap(query.getDocument()),
                 query.getMediaType(),
                 Optional.ofNullable(query.getContentEncoding()),
-                query.isDryRun() ? ChangeOptions.DRY_RUN : ChangeOptions.APPLY);
+                query.isDryRun() ? ChangeOptions.DRY_RUN : ChangeOptions.APPLY,
+                query.isForce());
         return ontologies.put(put, admission.admitWithAddress(query.getContext(), call));
     }
 
-    private CompletionStage<OntologyReceipt> change(ChangeOntologyQuery query, RpcCall call) {
+    private CompletionStage<ChangeResult> change(ChangeOntologyQuery query, RpcCall call) {
         Iri iri = WireOntology.iri(query.getIri());
         ChangeOptions options = new ChangeOptions(
                 query.isDryRun(),
@@ -186,7 +196,7 @@ final class SemanticEdge {
             if (query.isSetDocument() || query.isSetMediaType() || query.isSetContentEncoding()) {
                 throw new InvalidArgument("remove", "cannot be combined with document, mediaType or contentEncoding");
             }
-            return ontologies.remove(iri, options, OntologyService.Condition.NONE, context);
+            return ontologies.remove(iri, options, query.isForce(), OntologyService.Condition.NONE, context);
         }
         if (!query.isSetDocument() || !query.isSetMediaType()) {
             throw new InvalidArgument(
@@ -194,7 +204,13 @@ final class SemanticEdge {
         }
         Optional<String> encoding = Optional.ofNullable(query.getContentEncoding());
         return ontologies.put(
-                new OntologyPut(iri, ByteBuffer.wrap(query.getDocument()), query.getMediaType(), encoding, options),
+                new OntologyPut(
+                        iri,
+                        ByteBuffer.wrap(query.getDocument()),
+                        query.getMediaType(),
+                        encoding,
+                        options,
+                        query.isForce()),
                 context);
     }
 

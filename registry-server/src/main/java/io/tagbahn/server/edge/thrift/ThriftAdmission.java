@@ -5,12 +5,14 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Origin;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.net.LoopTimes;
+import io.tagbahn.net.UnsentResponses;
 import io.tagbahn.rpc.AdmissionHook;
 import io.tagbahn.rpc.EncodedResponse;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.wire.WireContext;
+import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +29,49 @@ public final class ThriftAdmission implements AdmissionHook {
             Operation.WATCH,
             Operation.CATALOG);
 
-    private final AdmissionController controller;
+    /** The calls that change nothing and may have a large response, which can therefore be refused after they have run. */
+    private static final Set<Operation> LARGE_READS = EnumSet.of(
+            Operation.DISCOVER,
+            Operation.TAG_DISCOVER,
+            Operation.SEMANTIC_DISCOVER,
+            Operation.QUERY,
+            Operation.SERVICE_NAMES,
+            Operation.CATALOG,
+            Operation.CONCEPTS,
+            Operation.GET_ONTOLOGY,
+            Operation.TO_TAGS,
+            Operation.FIND_WITHDRAWN,
+            Operation.LIST_SERVICES,
+            Operation.LIST_INSTANCES,
+            Operation.LIST_CALLERS,
+            Operation.LIST_OVERRIDES,
+            Operation.LIST_PERSISTENT,
+            Operation.EXPORT_ADMIN_STATE,
+            Operation.EXPORT_CONCEPT_HISTORY);
 
-    public ThriftAdmission(AdmissionController controller) {
+    private final AdmissionController controller;
+    private final UnsentResponses unsent;
+
+    public ThriftAdmission(AdmissionController controller, UnsentResponses unsent) {
         this.controller = controller;
+        this.unsent = unsent;
+    }
+
+    @Override
+    public UnsentResponses unsentResponses() {
+        return unsent;
+    }
+
+    @Override
+    public boolean isWatch(String method) {
+        return Operation.WATCH.thriftMethod().orElseThrow().equals(method);
+    }
+
+    @Override
+    public Optional<EncodedResponse> noRoomResponse(String method) {
+        return OverloadResponses.of(method)
+                .filter(methodResponses -> LARGE_READS.contains(methodResponses.operation()))
+                .map(OverloadResponses::noRoom);
     }
 
     @Override

@@ -15,6 +15,8 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
 /** A running probe. The first result wins. */
@@ -22,6 +24,10 @@ import javax.net.ssl.SSLException;
 final class ProbeInFlight {
 
     private static final int REDIRECTS_MAX = 10;
+
+    /** {@link URI} finds no host and no port in an authority with an underscore. */
+    private static final Pattern AUTHORITY =
+            Pattern.compile("(?:[^@]*@)?(?<host>[^:]+|\\[.+])(?::(?<port>\\d{1,5})?)?");
 
     final HealthProbe probe;
     final ProbeOptions options;
@@ -82,10 +88,15 @@ final class ProbeInFlight {
             URI current = new URI((tls ? "https://" : "http://") + bracketedHost() + ":" + port + http.path());
             URI target = current.resolve(new URI(location));
             boolean secure = "https".equalsIgnoreCase(target.getScheme());
-            String name = String.valueOf(target.getHost());
+            Matcher authority = AUTHORITY.matcher(String.valueOf(target.getRawAuthority()));
+            if (target.getRawAuthority() == null || !authority.matches()) {
+                return Optional.empty();
+            }
+            String name = authority.group("host");
             boolean isOwn = name.equalsIgnoreCase(bracketedHost())
                     || name.equalsIgnoreCase(http.host().replaceFirst(":\\d*$", ""));
-            int nextPort = target.getPort() < 0 ? (secure ? 443 : 80) : target.getPort();
+            String portText = authority.group("port");
+            int nextPort = portText == null ? (secure ? 443 : 80) : Integer.parseInt(portText);
             if (!isOwn
                     || !(secure || "http".equalsIgnoreCase(target.getScheme()))
                     || nextPort > 65_535

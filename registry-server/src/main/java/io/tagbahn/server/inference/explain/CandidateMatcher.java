@@ -5,11 +5,11 @@ import io.tagbahn.model.Degree;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.MatchResult;
-import io.tagbahn.semantics.Reasons;
-import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.internal.MatchResult;
+import io.tagbahn.semantics.internal.Reasons;
+import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.inference.Explainer;
 import io.tagbahn.server.inference.ResolvedTerm;
 import java.util.Collection;
@@ -34,12 +34,12 @@ final class CandidateMatcher {
 
     private record Matches(MatchResult result, Map<String, Match> byTag) {}
 
-    private final Closure closure;
+    private final TermClosure closure;
     private final TagIndex index;
     private final Map<MatchQuery, Matches> matches = new HashMap<>();
     private final Map<ResolvedTerm, List<ResolvedTerm.Ancestor>> ancestors = new HashMap<>();
 
-    CandidateMatcher(Closure closure, Collection<Candidate> candidates) {
+    CandidateMatcher(TermClosure closure, Collection<Candidate> candidates) {
         this.closure = closure;
         this.index = TagIndex.of(
                 closure,
@@ -123,7 +123,7 @@ final class CandidateMatcher {
     }
 
     /** Returns a term in quotes. A concept that was given by its IRI gets its shortest name. */
-    static String name(ResolvedTerm term, Closure closure) {
+    static String name(ResolvedTerm term, TermClosure closure) {
         return ExplanationText.quoted(term.concept()
                 .filter(concept -> term.entry().isEmpty() && closure.knows(concept))
                 .map(closure.concepts()::nameOf)

@@ -6,8 +6,8 @@ import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Where;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Lookup;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.inference.QueryPlan;
 import io.tagbahn.server.inference.ResolvedTerm;
@@ -40,7 +40,7 @@ sealed interface Condition {
     }
 
     /** Returns the conditions of a lookup in the order in which they are tested. The first selects the candidates. */
-    static List<Condition> of(Lookup lookup, Selector selector, Closure closure) {
+    static List<Condition> of(Lookup lookup, Selector selector, TermClosure closure) {
         List<Condition> conditions = new ArrayList<>();
         if (lookup instanceof Lookup.ByName byName) {
             conditions.add(new Named(byName.service()));
@@ -57,7 +57,7 @@ sealed interface Condition {
         return conditions;
     }
 
-    private static void addQuery(InstanceQuery query, Closure closure, List<Condition> conditions) {
+    private static void addQuery(InstanceQuery query, TermClosure closure, List<Condition> conditions) {
         QueryPlan plan = QueryPlan.of(query, closure, MeaningSince.NOW);
         for (QueryPlan.Clause clause : plan.clauses()) {
             conditions.add(Required.of(plan.terms().subList(clause.from(), clause.to()), closure));
@@ -66,7 +66,7 @@ sealed interface Condition {
         addFilters(query.where(), closure, conditions);
     }
 
-    private static void addFilters(Where where, Closure closure, List<Condition> conditions) {
+    private static void addFilters(Where where, TermClosure closure, List<Condition> conditions) {
         where.tag().ifPresent(tag -> conditions.add(Required.of(List.of(ResolvedTerm.exactly(tag)), closure)));
         where.conditions().forEach((key, value) -> {
             if (!key.equals("tag")) {
@@ -113,7 +113,7 @@ sealed interface Condition {
      */
     record Required(List<ResolvedTerm> terms, String names) implements Condition {
 
-        static Required of(List<ResolvedTerm> terms, Closure closure) {
+        static Required of(List<ResolvedTerm> terms, TermClosure closure) {
             return new Required(
                     terms,
                     ExplanationText.listed(

@@ -8,7 +8,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -36,7 +36,7 @@ final class Diagnosis {
 
     /** @param searched the requested namespace, followed by its fallbacks if the lookup uses them */
     Diagnosis(
-            Closure closure,
+            TermClosure closure,
             List<Condition> conditions,
             Outcome outcome,
             List<Namespace> searched,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.inference.explain;
 
-import io.tagbahn.semantics.description.DescriptionText;
+import io.tagbahn.semantics.internal.description.DescriptionText;
 import io.tagbahn.text.Plural;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -7,8 +7,8 @@ import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Lookup;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.inference.Hit;
 import io.tagbahn.server.inference.InferenceEngine;
@@ -47,7 +47,7 @@ public final class LookupExplanation {
 
     private final ClusterInference inference;
     private final InferenceEngine engine;
-    private final Closure closure;
+    private final TermClosure closure;
     private final List<Condition> conditions;
     private final Optional<ServiceName> service;
     private final Outcome outcome;

@@ -37,7 +37,11 @@ public final class AccessSettings {
             "access.plain", false, "Accepts unencrypted tokens beyond loopback, for example behind a TLS proxy.");
 
     public static final Setting<Integer> TOKENS = Setting.count(
-            "access.tokens", 10_000, 16, 100_000, "Stored tokens, including those revoked in the last 90 days.");
+            "access.tokens",
+            10_000,
+            16,
+            100_000,
+            "Stored tokens, including revoked ones. At the limit, revocations older than 90 days make room.");
 
     public static final Setting<Optional<Path>> TLS_CERT = Setting.optionalPath(
             "tls.cert", "PEM certificate chain. Enables TLS for Thrift and HTTP. Reloaded on change.");

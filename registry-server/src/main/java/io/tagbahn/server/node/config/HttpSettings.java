@@ -49,7 +49,7 @@ public final class HttpSettings {
             "http.outbound-bytes",
             "256MiB",
             65_536,
-            "Memory for all unsent responses. Unless set, at most 1/4 of the heap.");
+            "Memory for all unsent responses to clients, over HTTP and Thrift. Unless set, at most 1/4 of the heap.");
 
     public static final Setting<Duration> HEAD_TIMEOUT = Setting.duration(
             "http.head-timeout",

@@ -3,6 +3,7 @@ package io.tagbahn.server.node.config;
 
 import io.tagbahn.server.limits.MemoryLimits;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** The {@code limits.*} settings: the capacity of the store and the size of requests. */
 public final class LimitSettings {
@@ -12,7 +13,7 @@ public final class LimitSettings {
             "1024GiB",
             65_536,
             "Memory for registrations. Beyond it, new instances, tags and metadata are refused. Unless set, it is 3/8 of the heap"
-                    + " after its first 24 MiB.");
+                    + " that is left after 24 MiB, the ontologies and the collector's reserve.");
 
     public static final Setting<Integer> INSTANCES =
             Setting.count("limits.instances", 1_000_000, 1, 100_000_000, "Stored instances.");
@@ -72,7 +73,7 @@ public final class LimitSettings {
     private LimitSettings() {}
 
     public static MemoryLimits memory(Settings settings) {
-        MemoryLimits usual = MemoryLimits.of(Runtime.getRuntime().maxMemory());
-        return new MemoryLimits(usual.heapBytes(), settings.within(BYTES, usual.bytesMax()));
+        return MemoryLimits.ofThisJvm(
+                settings.isSet(BYTES) ? OptionalLong.of(settings.get(BYTES)) : OptionalLong.empty());
     }
 }

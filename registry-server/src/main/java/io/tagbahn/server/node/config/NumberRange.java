@@ -2,8 +2,12 @@
 package io.tagbahn.server.node.config;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.text.Durations;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.OptionalLong;
 
 /**
  * The allowed values of a numeric setting, and the parser for numbers with units.
@@ -38,6 +42,24 @@ public record NumberRange(Setting.Kind kind, long min, long max) {
 
     /** @throws InvalidArgument if the text is not a number with a known unit, or is out of range */
     public long parse(String text) {
+        OptionalLong number = kind == Setting.Kind.DURATION ? millis(text) : whole(text);
+        if (number.isEmpty() || number.getAsLong() < min || number.getAsLong() > max) {
+            throw Setting.invalidValue("must be " + this + unitHint());
+        }
+        return number.getAsLong();
+    }
+
+    private static OptionalLong millis(String text) {
+        try {
+            Duration duration =
+                    Durations.parse(text.replaceFirst("\\s+(?=\\p{Alpha})", "").toLowerCase(Locale.ROOT));
+            return duration.toNanos() % 1_000_000 == 0 ? OptionalLong.of(duration.toMillis()) : OptionalLong.empty();
+        } catch (IllegalArgumentException e) {
+            return OptionalLong.empty();
+        }
+    }
+
+    private OptionalLong whole(String text) {
         int end = 0;
         while (end < text.length() && text.charAt(end) >= '0' && text.charAt(end) <= '9') {
             end++;
@@ -46,12 +68,10 @@ public record NumberRange(Setting.Kind kind, long min, long max) {
         for (Unit unit : units()) {
             if (end > 0 && end <= DIGITS_MAX && unit.suffix().equalsIgnoreCase(suffix)) {
                 BigInteger number = new BigInteger(text.substring(0, end)).multiply(BigInteger.valueOf(unit.factor()));
-                if (number.compareTo(BigInteger.valueOf(min)) >= 0 && number.compareTo(BigInteger.valueOf(max)) <= 0) {
-                    return number.longValueExact();
-                }
+                return number.bitLength() < Long.SIZE ? OptionalLong.of(number.longValue()) : OptionalLong.empty();
             }
         }
-        throw Setting.invalidValue("must be " + this + unitHint());
+        return OptionalLong.empty();
     }
 
     private List<Unit> units() {
@@ -65,7 +85,7 @@ public record NumberRange(Setting.Kind kind, long min, long max) {
     private String unitHint() {
         return switch (kind) {
             case BYTES -> " (whole bytes, or with a unit: kB, MB, GB, KiB, MiB, GiB)";
-            case DURATION -> " (a whole number with a unit: ms, s, m, h, d)";
+            case DURATION -> " (whole milliseconds, with a unit: ms, s, m, h, d)";
             default -> "";
         };
     }

@@ -43,8 +43,8 @@ public final class SparqlSettings {
             "2s",
             Duration.ZERO,
             Duration.ofDays(1),
-            "Lifetime of the registry snapshot, at least five times its build time. 0 rebuilds it for every"
-                    + " query.");
+            "Age at which the registry snapshot is brought up to date, at least five times its build time. 0"
+                    + " rebuilds it for every query.");
 
     public static final Setting<Long> COPY_BYTES = Setting.longBytes(
             "sparql.copy-bytes",

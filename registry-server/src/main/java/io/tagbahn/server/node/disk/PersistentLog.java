@@ -42,6 +42,9 @@ public final class PersistentLog implements PersistentStore, AutoCloseable {
 
     static final String NAME = "persistent-registrations";
 
+    /** Bounds the memory that dropped tombstones take. */
+    private static final int DROPPED_MAX = 5_000;
+
     /** A small log is not worth compacting. */
     private static final long COMPACTION_SLACK_BYTES = 1 << 20;
 
@@ -60,6 +63,10 @@ public final class PersistentLog implements PersistentStore, AutoCloseable {
 
     @GuardedBy("this")
     private boolean compacting;
+
+    /** The tombstones that have been dropped since the last compaction, and that {@link #copies} still holds. */
+    @GuardedBy("this")
+    private int dropped;
 
     // Changed by one write at a time.
     /** The last copy of each instance, including those that have failed to be written. */
@@ -146,11 +153,17 @@ public final class PersistentLog implements PersistentStore, AutoCloseable {
 
     @Override
     public synchronized void compactIfDue(Supplier<List<PersistentCopy>> all) {
-        if (!compacting && valid.bytes() >= compactAtBytes) {
+        if (!compacting && (valid.bytes() >= compactAtBytes || dropped >= DROPPED_MAX)) {
+            dropped = 0;
             compacting = true;
             snapshot = all.get();
             writer.request();
         }
+    }
+
+    @Override
+    public synchronized void dropped(int count) {
+        dropped += count;
     }
 
     /** Takes the snapshot and the batch together, so that nothing newer than the snapshot is in the file it replaces. */

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 /**
  * A lease on the right to make a conditional change of ontologies or instances, which a majority of the voters grants to one change at a time. Thread-safe.
  *
- * <p>It is a {@link GenerationClaim} on a fixed id, so nodes of earlier releases vote too. The holder renews the claim while it works, and
+ * <p>It is a {@link GenerationClaim} on a fixed id. The holder renews the claim while it works, and
  * releases it by claiming it for no time. A lease can lapse, so a change counts only if it reached a majority while the lease was held.
  */
 public final class ChangeLock {

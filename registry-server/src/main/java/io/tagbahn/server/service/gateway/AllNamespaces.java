@@ -8,11 +8,12 @@ import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.OntologyImpact;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.StoreKeys;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.DefinitionChange;
+import io.tagbahn.semantics.internal.DefinitionChange;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.ClusterLookups;
+import io.tagbahn.server.impact.Assessment;
 import io.tagbahn.server.impact.ImpactAnalysis;
 import io.tagbahn.server.impact.Reviewer;
 import io.tagbahn.server.impact.SafetyRule;
@@ -97,15 +98,15 @@ public final class AllNamespaces {
      * @param options say which callers and gaps count
      * @param executor does the analysis, which must not run on an event loop
      */
-    public CompletionStage<OntologyImpact> impact(
-            Closure before,
-            Closure after,
+    public CompletionStage<Assessment> impact(
+            TermClosure before,
+            TermClosure after,
             Consumer<DefinitionChange> documents,
             ChangeOptions options,
             Executor executor,
             long deadlineNanos) {
         if (before.version().equals(after.version())) {
-            return CompletableFuture.completedFuture(OntologyImpact.NONE);
+            return CompletableFuture.completedFuture(new Assessment(OntologyImpact.NONE, List.of()));
         }
         long nowNanos = guard.nanoTime();
         long watchesDeadlineNanos = nowNanos + Math.min(WATCHES_TIMEOUT.toNanos(), (deadlineNanos - nowNanos) / 2);
@@ -148,8 +149,10 @@ public final class AllNamespaces {
                         .thenApplyAsync(complete -> complete.report(documents), executor))
                 .exceptionally(error -> {
                     log.warn("cannot compute the impact of an ontology change: {}", Causes.describe(error));
-                    return new OntologyImpact(
-                            true, List.of(), 0, 0, List.of("Nothing was checked; see the node's log."));
+                    return new Assessment(
+                            new OntologyImpact(
+                                    true, List.of(), 0, 0, List.of("Nothing was checked; see the node's log.")),
+                            List.of());
                 });
     }
 

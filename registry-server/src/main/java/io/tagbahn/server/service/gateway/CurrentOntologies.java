@@ -4,7 +4,7 @@ package io.tagbahn.server.service.gateway;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Scope;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * Provides this node's ontologies. A node that is behind gives its previous version to results that can be marked, and refuses
  * the uses that could do harm, such as authorizing a token by its concepts. Thread-safe; reads take no lock.
  */
-final class CurrentOntologies implements Supplier<Closure> {
+final class CurrentOntologies implements Supplier<TermClosure> {
 
     private final NodeData data;
 
@@ -28,7 +28,7 @@ final class CurrentOntologies implements Supplier<Closure> {
 
     /** @throws NotReady unless the ontologies are current */
     @Override
-    public Closure get() {
+    public TermClosure get() {
         return replicator().repository().active().closure();
     }
 
@@ -44,25 +44,25 @@ final class CurrentOntologies implements Supplier<Closure> {
      *
      * @throws NotReady while the node loads its ontologies
      */
-    Closure latest() {
+    TermClosure latest() {
         OntologyReplicator replicator = data.ontologies();
         replicator.checkReady();
         return replicator.repository().active().closure();
     }
 
     /** Returns the closure that authorizes a caller. It must be current only if it decides what the caller may do. */
-    Supplier<Closure> toAuthorize(Principal caller) {
+    Supplier<TermClosure> toAuthorize(Principal caller) {
         return () -> ifCurrent()
                 .orElseGet(() -> Stream.of(Scope.values()).anyMatch(caller::dependsOnConcepts) ? get() : latest());
     }
 
     /** Like {@link #toAuthorize}, for what a caller may see. */
-    Supplier<Closure> toRead(Principal caller) {
+    Supplier<TermClosure> toRead(Principal caller) {
         return () -> ifCurrent().orElseGet(() -> caller.dependsOnConcepts(Scope.READ) ? get() : latest());
     }
 
     /** Resolves names with the {@link #latest} closure. Only a current closure may reject one, because it may be new. */
-    <T> T resolve(Function<Closure, T> resolver) {
+    <T> T resolve(Function<TermClosure, T> resolver) {
         if (ifCurrent().isEmpty()) {
             try {
                 return resolver.apply(latest());
@@ -81,7 +81,7 @@ final class CurrentOntologies implements Supplier<Closure> {
     }
 
     /** Returns the closure, or empty unless it is current. */
-    Optional<Closure> ifCurrent() {
+    Optional<TermClosure> ifCurrent() {
         OntologyReplicator replicator = data.ontologies();
         return replicator.isCaughtUp()
                 ? Optional.of(replicator.repository().active().closure())

@@ -89,35 +89,47 @@ public final class Exports {
                 true);
     }
 
-    /** Returns a page of the overrides that are in effect. It needs a majority. */
-    public CompletionStage<Page<AdminState>> overrides(Optional<String> cursor, long deadlineNanos) {
+    /**
+     * Returns a page of the overrides that are in effect. It needs a majority.
+     *
+     * @param withCleared adds the status {@code UP} for each instance whose status or weight override was cleared
+     */
+    public CompletionStage<Page<AdminState>> overrides(
+            Optional<String> cursor, boolean withCleared, long deadlineNanos) {
         guard.check(caller, Permissions.ADMINISTER);
-        return overridesAfter(cursor.map(this::key), deadlineNanos);
+        return overridesAfter(cursor.map(this::key), withCleared, deadlineNanos);
     }
 
-    private CompletionStage<Page<AdminState>> overridesAfter(Optional<InstanceId> after, long deadlineNanos) {
+    private CompletionStage<Page<AdminState>> overridesAfter(
+            Optional<InstanceId> after, boolean withCleared, long deadlineNanos) {
         return cluster()
                 .statusOverrides(caller.namespace(), after, deadlineNanos)
-                .thenCompose(stored -> overrides(stored, deadlineNanos));
+                .thenCompose(stored -> overrides(stored, withCleared, deadlineNanos));
     }
 
-    private CompletionStage<Page<AdminState>> overrides(OverridePage stored, long deadlineNanos) {
+    private CompletionStage<Page<AdminState>> overrides(OverridePage stored, boolean withCleared, long deadlineNanos) {
         List<OverrideCopy> active = stored.copies().stream()
-                .filter(copy -> copy.override().isInEffect())
+                .filter(copy -> copy.override().isInEffect() || (withCleared && wasCleared(copy.override())))
                 .toList();
         if (active.isEmpty() && stored.more()) {
             InstanceId last = stored.copies().get(stored.copies().size() - 1).id();
-            return overridesAfter(Optional.of(last), deadlineNanos);
+            return overridesAfter(Optional.of(last), withCleared, deadlineNanos);
         }
         // An instance can have two overrides, and a page must fit into one import.
         List<OverrideCopy> page = active.subList(0, Math.min(active.size(), AdminState.PART_SIZE_MAX / 2));
         boolean more = stored.more() || page.size() < active.size();
         Optional<InstanceId> last =
                 more ? Optional.of(StoreKeys.plain(page.get(page.size() - 1).id())) : Optional.empty();
-        return CompletableFuture.completedFuture(new Page<>(adminState(page), last.map(InstanceId::value)));
+        return CompletableFuture.completedFuture(
+                new Page<>(adminState(page, withCleared), last.map(InstanceId::value)));
     }
 
-    private static AdminState adminState(List<OverrideCopy> copies) {
+    private static boolean wasCleared(OperatorOverride override) {
+        return (override.status() == InstanceStatus.UP && override.version() > 0)
+                || (!override.weight().isSet() && override.weight().version() > 0);
+    }
+
+    private static AdminState adminState(List<OverrideCopy> copies, boolean withCleared) {
         List<AdminState.OverriddenStatus> statuses = new ArrayList<>();
         List<AdminState.OverriddenWeight> weights = new ArrayList<>();
         Map<InstanceId, ServiceName> services = new HashMap<>();
@@ -129,6 +141,9 @@ public final class Exports {
             }
             if (override.status() != InstanceStatus.UP) {
                 statuses.add(new AdminState.OverriddenStatus(id, override.status(), override.reason()));
+            }
+            if (withCleared && wasCleared(override)) {
+                statuses.add(new AdminState.OverriddenStatus(id, InstanceStatus.UP, ""));
             }
             WeightOverride weight = override.weight();
             weight.value().ifPresent(value -> weights.add(new AdminState.OverriddenWeight(id, value, weight.reason())));

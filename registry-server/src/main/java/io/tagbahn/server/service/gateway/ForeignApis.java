@@ -3,7 +3,7 @@ package io.tagbahn.server.service.gateway;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
@@ -49,7 +49,7 @@ public final class ForeignApis {
     public Replay.ForeignView view(RegistrationView registration) {
         return new Replay.ForeignView() {
             @Override
-            public boolean answers(RecordedQuery query, Closure closure, Principal caller) {
+            public boolean answers(RecordedQuery query, TermClosure closure, Principal caller) {
                 Rules rules = query instanceof RecordedQuery.EurekaVip ? eureka : consul;
                 return new TokenVisibility(caller, () -> closure)
                         .visible(registration, key -> key.startsWith(rules.metadataPrefix()))

@@ -19,7 +19,6 @@ import io.tagbahn.server.cluster.read.EntryPage;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.inference.Fallback;
 import io.tagbahn.server.inference.MeaningSince;
-import io.tagbahn.server.inference.MultiTermLookupResult;
 import io.tagbahn.server.inference.PatternLookupResult;
 import io.tagbahn.server.inference.QueryPlan;
 import io.tagbahn.server.inference.Visibility;
@@ -34,6 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -97,28 +97,44 @@ public final class Lookups {
     public CompletionStage<LookupResult> find(
             List<String> entries, Predicate<LookupResult> isMiss, long deadlineNanos) {
         return Fallback.entries(
-                visibility,
-                isMiss,
-                scope -> guard.data()
-                        .cache()
-                        .find(scope.namespace(), entries, ReadMode.of(context), deadlineNanos)
-                        .thenApply(found -> scope.visible(entries, found)));
+                        visibility,
+                        isMiss,
+                        scope -> guard.data()
+                                .cache()
+                                .find(scope.namespace(), entries, ReadMode.of(context), deadlineNanos)
+                                .thenApply(found -> scope.visible(entries, found)))
+                .thenApply(found -> found.marked(cluster().isolation()));
     }
 
     /** Like {@link #find}, for a caller that keeps only the instances that have all the entries and meet the conditions. */
     public CompletionStage<LookupResult> findTogether(List<String> entries, Where wanted, long deadlineNanos) {
         return Fallback.entries(
-                visibility,
-                found -> !found.where(wanted).hasCommonInstance(),
-                scope -> guard.data().inference().in(ReadMode.of(context)).findTogether(entries, scope, deadlineNanos));
+                        visibility,
+                        found -> !found.where(wanted).hasCommonInstance(),
+                        scope -> guard.data()
+                                .inference()
+                                .in(ReadMode.of(context))
+                                .findTogether(entries, scope, deadlineNanos))
+                .thenApply(found -> found.marked(cluster().isolation()));
     }
 
-    /** Runs a semantic query. */
-    public CompletionStage<PatternLookupResult> match(MatchQuery query, Selector selector, long deadlineNanos) {
+    /**
+     * Runs a semantic query.
+     *
+     * @param check gets the result before it is marked for isolation. That can last, so it is no reason to refuse a result.
+     */
+    public CompletionStage<PatternLookupResult> match(
+            MatchQuery query, Selector selector, Consumer<PatternLookupResult> check, long deadlineNanos) {
         return Fallback.matches(
-                visibility,
-                scope ->
-                        guard.data().inference().in(ReadMode.of(context)).match(query, selector, scope, deadlineNanos));
+                        visibility,
+                        scope -> guard.data()
+                                .inference()
+                                .in(ReadMode.of(context))
+                                .match(query, selector, scope, deadlineNanos))
+                .thenApply(found -> {
+                    check.accept(found);
+                    return found.marked(cluster().isolation());
+                });
     }
 
     /** @throws io.tagbahn.model.InvalidArgument if a short name in the query is ambiguous */
@@ -134,7 +150,7 @@ public final class Lookups {
                                 .inference()
                                 .in(ReadMode.of(context))
                                 .query(query, scope, deadlineNanos))
-                .thenApply(MultiTermLookupResult::result);
+                .thenApply(found -> found.marked(cluster().isolation()).result());
     }
 
     /** Returns the ids of the nodes that own an entry, primary first. */

@@ -165,8 +165,7 @@ final class RegisterSteps {
      * from the stored one.
      */
     private CompletionStage<WriteResult> write(Optional<Change.RecordCopy> stored) {
-        RegisterCommand command =
-                RegisterCommand.of(caller.namespace(), request).from(registrant);
+        RegisterCommand command = command();
         if (request.mode() != RegisterMode.REPLACE || isAllowedByCurrentOntologies()) {
             return passGate(command);
         }
@@ -178,6 +177,15 @@ final class RegisterSteps {
                 .exceptionallyCompose(error -> Futures.cause(error) instanceof StaleGeneration stale
                         ? writeAfter(stale.current(), command)
                         : CompletableFuture.failedFuture(error));
+    }
+
+    /** A restore may use the room for copies, unless its token is limited. */
+    private RegisterCommand command() {
+        RegisterCommand command = RegisterCommand.of(caller.namespace(), request);
+        if (registrant != Registrant.RESTORE) {
+            return command.from(registrant);
+        }
+        return caller.isUnlimited() ? command.withCopyRoom() : command;
     }
 
     private boolean isAllowedByCurrentOntologies() {

@@ -8,16 +8,21 @@ import static java.util.stream.Collectors.toList;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Availability;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.StoreKeys;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.RecordedQuery;
+import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.cluster.read.RecordMirror;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.listing.RegistrationView;
@@ -31,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -70,7 +76,7 @@ public final class RegistryMirror implements AutoCloseable {
     private volatile @Nullable RecordMirror records;
 
     /** The closure from which the listeners' concepts derive. Null until the ontologies are loaded. */
-    private volatile @Nullable Closure applied;
+    private volatile @Nullable TermClosure applied;
 
     /** @param thread runs the mirror and its listeners */
     public RegistryMirror(RequestGuard guard, Scheduler thread) {
@@ -107,7 +113,7 @@ public final class RegistryMirror implements AutoCloseable {
         }
     }
 
-    private void apply(Closure closure) {
+    private void apply(TermClosure closure) {
         if (!closure.equals(applied)) {
             publish(closure, registrations.values(), List.of());
             applied = closure;
@@ -122,16 +128,22 @@ public final class RegistryMirror implements AutoCloseable {
             registrations.put(record.id(), view);
         }
         removed.forEach(registrations::remove);
-        Closure closure = applied;
+        TermClosure closure = applied;
         if (closure != null) {
             publish(closure, views, removed);
         }
     }
 
-    private void publish(Closure closure, Collection<RegistrationView> views, List<InstanceId> removed) {
+    private void publish(TermClosure closure, Collection<RegistrationView> views, List<InstanceId> removed) {
+        Map<Set<String>, List<String>> namesByTerms = new HashMap<>();
+        Function<RegistrationView, MirroredInstance> withConcepts = view -> new MirroredInstance(
+                view,
+                namesByTerms.computeIfAbsent(
+                        closure.concepts()
+                                .advertisedTerms(view.instance().serviceName().value(), view.tags()),
+                        closure.concepts()::shortNamesThrough));
         Map<Namespace, List<MirroredInstance>> updated = views.stream()
-                .collect(groupingBy(
-                        view -> view.instance().namespace(), mapping(view -> withConcepts(view, closure), toList())));
+                .collect(groupingBy(view -> view.instance().namespace(), mapping(withConcepts, toList())));
         Map<Namespace, List<InstanceId>> gone =
                 removed.stream().collect(groupingBy(StoreKeys::namespace, mapping(StoreKeys::plain, toList())));
         Stream.concat(updated.keySet().stream(), gone.keySet().stream())
@@ -146,7 +158,7 @@ public final class RegistryMirror implements AutoCloseable {
                 });
     }
 
-    static MirroredInstance withConcepts(RegistrationView view, Closure closure) {
+    static MirroredInstance withConcepts(RegistrationView view, TermClosure closure) {
         return new MirroredInstance(
                 view,
                 closure.concepts()
@@ -307,8 +319,28 @@ public final class RegistryMirror implements AutoCloseable {
             RegistryMirror.this.checkComplete();
         }
 
-        /** Returns true if a native concept lookup would now be marked as incomplete. The APIs of other registries have no such mark. */
+        /** Returns true if a native concept lookup would now be marked as incomplete. */
         public boolean mayBeIncomplete() {
+            return isIsolated() || mayLackConcepts();
+        }
+
+        /** Returns true if the copy may lack the writes of nodes that are cut off. That can last, so it is marked but still served. */
+        public boolean isIsolated() {
+            Cluster cluster = guard.data().cluster();
+            return cluster.isolation().affectsAllHomes(cluster.view());
+        }
+
+        /** Returns the error for a name that the copy lacks. "Not found" has no mark and may be cached, so a node that is cut off refuses. */
+        public RegistryException notFound(String message) {
+            return isIsolated() ? ReadGap.ISOLATED.error() : new NotFound(message);
+        }
+
+        /** Returns the mark of a response. The copy does not know whether expiry is paused. */
+        public DegradedReason degradedReason() {
+            return mayBeIncomplete() ? DegradedReason.INCOMPLETE : DegradedReason.NONE;
+        }
+
+        private boolean mayLackConcepts() {
             return mayLackInstances() || guard.closureIfCurrent().isEmpty();
         }
 
@@ -326,7 +358,7 @@ public final class RegistryMirror implements AutoCloseable {
                 case INSTANCES -> false;
                 case LISTING -> guard.data().cluster().mayLackServices();
                 case NOTHING -> mayLackInstances();
-                case NOTHING_BY_CONCEPT -> mayBeIncomplete();
+                case NOTHING_BY_CONCEPT -> mayLackConcepts();
             };
             if (misleads) {
                 throw new NotReady(
@@ -377,7 +409,7 @@ public final class RegistryMirror implements AutoCloseable {
          */
         public Optional<MirroredInstance> visible(MirroredInstance instance, String ownPrefix) {
             RegistrationView whole = instance.registration();
-            Closure closure = Objects.requireNonNull(applied);
+            TermClosure closure = Objects.requireNonNull(applied);
             return new TokenVisibility(caller, () -> closure)
                     .visible(whole, key -> key.startsWith(ownPrefix))
                     .map(view -> view.tags().size() == whole.tags().size()

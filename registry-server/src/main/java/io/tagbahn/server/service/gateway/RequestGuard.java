@@ -12,8 +12,8 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.UnknownName;
+import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.UnknownName;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.AccessMode;
 import io.tagbahn.server.access.Permission;
@@ -165,22 +165,27 @@ public final class RequestGuard {
      *
      * @throws NotReady if this node's ontologies may be outdated
      */
-    public Closure closure() {
+    public TermClosure closure() {
         return closure.get();
     }
 
+    /** Like {@link #closure}, but the ontologies may be outdated. */
+    TermClosure latestClosure() {
+        return closure.latest();
+    }
+
     /** Like {@link #closure}, for advice that a response can do without. It is empty if the ontologies may be outdated. */
-    public Optional<Closure> closureIfCurrent() {
+    public Optional<TermClosure> closureIfCurrent() {
         return closure.ifCurrent();
     }
 
     /** See {@link CurrentOntologies#resolve}. */
-    public <T> T resolveNames(Function<Closure, T> resolver) {
+    public <T> T resolveNames(Function<TermClosure, T> resolver) {
         return closure.resolve(resolver);
     }
 
     /** See {@link CurrentOntologies#toAuthorize}. */
-    public Supplier<Closure> closureFor(Principal caller) {
+    public Supplier<TermClosure> closureFor(Principal caller) {
         return closure.toAuthorize(caller);
     }
 

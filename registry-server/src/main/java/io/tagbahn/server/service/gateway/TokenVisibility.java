@@ -7,7 +7,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Scope;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.inference.Visibility;
@@ -37,9 +37,9 @@ final class TokenVisibility implements Visibility, RegistrationFilter {
             List.of("consul.tags", "eureka.vipAddress", "eureka.secureVipAddress");
 
     private final Principal caller;
-    private final Supplier<Closure> closure;
+    private final Supplier<TermClosure> closure;
 
-    TokenVisibility(Principal caller, Supplier<Closure> closure) {
+    TokenVisibility(Principal caller, Supplier<TermClosure> closure) {
         this.caller = caller;
         this.closure = closure;
     }

@@ -11,8 +11,8 @@ import io.tagbahn.model.Scope;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Where;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.RecordedQuery;
@@ -113,7 +113,7 @@ public final class Watches {
     /** A poll without a token begins a watch, whose terms mean what they mean in a lookup until an ontology changes. */
     private CompletionStage<WatchHub.Update> watchTerms(
             List<String> terms, Function<MeaningSince, WatchTarget> target, Poll poll) {
-        Closure closure = guard.ontologies().latest();
+        TermClosure closure = guard.ontologies().latest();
         MeaningSince since =
                 poll.token().map(MeaningTokens::since).orElseGet(() -> MeaningSince.beginning(terms, closure));
         Poll unmarked = new Poll(
@@ -214,8 +214,8 @@ public final class Watches {
         if (!guard.visibility(caller).isLimited()) {
             return catalog(request, scope, CatalogView.UNFILTERED, limit, limits, poll);
         }
-        Supplier<Closure> current = guard.ontologies().toRead(caller);
-        Closure closure = current.get();
+        Supplier<TermClosure> current = guard.ontologies().toRead(caller);
+        TermClosure closure = current.get();
         TokenVisibility visibility = new TokenVisibility(caller, () -> closure);
         CatalogView view =
                 CatalogView.filtered(visibility::lists, caller.id(), caller.limits(Scope.READ), closure.version());

@@ -28,6 +28,7 @@ import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -173,10 +174,15 @@ public final class DiscoveryService {
                     Signal.STOP,
                     Optional.empty());
         }
-        if (peers.isEmpty()) {
+        if (peers.isEmpty() && !isServedEmpty(gap)) {
             throw gap.isPresent() ? gap.get().error() : new NoPeersAvailable("no live instance of " + name, name);
         }
         return new DiscoverResult(peers, reason);
+    }
+
+    /** Isolation can last. After an error, a client would keep its last instance for as long, and a selector would not try its next provider. */
+    private static boolean isServedEmpty(Optional<ReadGap> gap) {
+        return gap.equals(Optional.of(ReadGap.ISOLATED));
     }
 
     /**
@@ -267,7 +273,7 @@ public final class DiscoveryService {
             // Stored entries are canonical, so a tag that equals one needs no parsing.
             entries.add(gateway.isStored(tag) ? tag : canonical(() -> "serviceTags[" + entries.size() + "]", tag));
         }
-        return entries;
+        return Collections.unmodifiableList(entries);
     }
 
     private CompletionStage<PeersByTag> byTag(List<String> tags, CompletionStage<LookupResult> result) {
@@ -312,7 +318,7 @@ public final class DiscoveryService {
                     "response would exceed this node's limit of " + size.bytesMax()
                             + " bytes; request fewer tags per call");
         }
-        if (found.isEmpty()) {
+        if (found.isEmpty() && !isServedEmpty(gap)) {
             throw gap.isPresent()
                     ? gap.get().error()
                     : new NoPeersAvailable("no live instance under any of the tags", tags.get(0));

@@ -55,19 +55,20 @@ public final class ExplanationService {
     }
 
     private CompletionStage<Outcome> run(Lookup lookup, CallContext context) {
-        if (lookup instanceof Lookup.ByName byName) {
-            return discovery
-                    .instancesOf(byName.service().value(), Where.NONE, context)
-                    .thenApply(found -> Outcome.of(instances(List.of(found.peers()))));
-        } else if (lookup instanceof Lookup.ByTags byTags) {
-            return discovery
-                    .tagDiscover(byTags.tags().stream().map(Tag::spelling).toList(), context)
-                    .thenApply(found -> Outcome.of(instances(found.peers().values())));
-        } else if (lookup instanceof Lookup.ByPattern byPattern) {
-            return queries.matches(byPattern.query(), Selector.NONE, Optional.empty(), context)
-                    .thenApply(found -> outcome(byPattern.query(), found));
-        }
-        return queries.query(((Lookup.ByQuery) lookup).query(), context).thenApply(Outcome::of);
+        return switch (lookup) {
+            case Lookup.ByName byName ->
+                discovery
+                        .instancesOf(byName.service().value(), Where.NONE, context)
+                        .thenApply(found -> Outcome.of(instances(List.of(found.peers()))));
+            case Lookup.ByTags byTags ->
+                discovery
+                        .tagDiscover(byTags.tags().stream().map(Tag::spelling).toList(), context)
+                        .thenApply(found -> Outcome.of(instances(found.peers().values())));
+            case Lookup.ByPattern byPattern ->
+                queries.matches(byPattern.query(), Selector.NONE, Optional.empty(), context)
+                        .thenApply(found -> outcome(byPattern.query(), found));
+            default -> queries.query(((Lookup.ByQuery) lookup).query(), context).thenApply(Outcome::of);
+        };
     }
 
     /** Runs a query. Its diagnostics have the explanation if the query asks for one or a service is given. */

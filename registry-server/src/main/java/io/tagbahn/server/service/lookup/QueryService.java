@@ -9,9 +9,9 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.Selector;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.Concepts;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.internal.Concepts;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.callers.RecordedQuery;
@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Runs semantic queries and queries over several terms. */
@@ -56,8 +57,8 @@ public final class QueryService {
      */
     public CompletionStage<SemanticDiscoverResult> matches(
             MatchQuery query, Selector selector, Optional<Locality> near, CallContext context) {
-        return matches(new RecordedQuery.Semantic(query, selector), query, near, context)
-                .thenApply(QueryService::requireConclusive);
+        return matches(
+                new RecordedQuery.Semantic(query, selector), query, near, QueryService::requireConclusive, context);
     }
 
     /**
@@ -65,11 +66,12 @@ public final class QueryService {
      * larger result, which it must then mark as incomplete.
      */
     public CompletionStage<SemanticDiscoverResult> matchesToJoin(MatchQuery query, CallContext context) {
-        return matches(new RecordedQuery.Semantic(query, Selector.NONE), query, Optional.empty(), context);
+        return matches(new RecordedQuery.Semantic(query, Selector.NONE), query, Optional.empty(), found -> {}, context);
     }
 
-    private static SemanticDiscoverResult requireConclusive(SemanticDiscoverResult result) {
-        return ReadGap.refuseIfEmpty(result, result.found().isEmpty(), result.diagnostics());
+    private static void requireConclusive(PatternLookupResult result) {
+        ReadGap.refuseIfEmpty(
+                result, result.found().stream().allMatch(match -> match.peers().isEmpty()), result.diagnostics());
     }
 
     /**
@@ -83,8 +85,8 @@ public final class QueryService {
                         context,
                         Permissions.READ_ONTOLOGIES,
                         deadlineNanos -> CompletableFuture.completedFuture(resolve(recorded)))
-                .thenCompose(resolved -> resolved.map(query -> matches(recorded, query, Optional.empty(), context)
-                                .thenApply(QueryService::requireConclusive))
+                .thenCompose(resolved -> resolved.map(query ->
+                                matches(recorded, query, Optional.empty(), QueryService::requireConclusive, context))
                         // The caller may have got instances until the ontologies changed, so it is still recorded.
                         .orElseGet(() -> guard.read(
                                 context,
@@ -97,7 +99,11 @@ public final class QueryService {
     }
 
     private CompletionStage<SemanticDiscoverResult> matches(
-            RecordedQuery recorded, MatchQuery query, Optional<Locality> near, CallContext context) {
+            RecordedQuery recorded,
+            MatchQuery query,
+            Optional<Locality> near,
+            Consumer<PatternLookupResult> check,
+            CallContext context) {
         Permission permission = Permissions.readPattern(query.pattern())
                 .and(Permissions.selectByTags(recorded.selector().entries()));
         return guard.read(
@@ -105,7 +111,7 @@ public final class QueryService {
                 permission,
                 (deadlineNanos, gateway) -> gateway.lookUp(
                         recorded,
-                        lookups -> match(query, recorded.selector(), near, lookups, deadlineNanos),
+                        lookups -> match(query, recorded.selector(), near, check, lookups, deadlineNanos),
                         QueryService::instances));
     }
 
@@ -114,16 +120,22 @@ public final class QueryService {
     }
 
     private CompletionStage<SemanticDiscoverResult> match(
-            MatchQuery query, Selector selector, Optional<Locality> near, Lookups lookups, long deadlineNanos) {
+            MatchQuery query,
+            Selector selector,
+            Optional<Locality> near,
+            Consumer<PatternLookupResult> check,
+            Lookups lookups,
+            long deadlineNanos) {
         guard.checkResolves(query.pattern());
-        return lookups.match(query, selector, deadlineNanos).thenApply(found -> {
+        Consumer<PatternLookupResult> checkPrefix = found -> {
             if (found.found().isEmpty()) {
                 // An ambiguous prefix is an error only now, because a tag may have that very spelling.
                 guard.resolveNames(
                         closure -> closure.concepts().find(query.pattern().spelling()));
             }
-            return sortByDistance(found, near);
-        });
+        };
+        return lookups.match(query, selector, checkPrefix.andThen(check), deadlineNanos)
+                .thenApply(found -> sortByDistance(found, near));
     }
 
     /**
@@ -140,12 +152,12 @@ public final class QueryService {
         return guard.read(
                 context,
                 Permissions.READ_ONTOLOGIES,
-                deadlineNanos -> CompletableFuture.completedFuture(guard.resolveNames(Closure::concepts)));
+                deadlineNanos -> CompletableFuture.completedFuture(guard.resolveNames(TermClosure::concepts)));
     }
 
     /** Returns this node's current closure, for a reader of a copy of all registrations. Its token must allow that. */
-    public CompletionStage<Closure> closure(CallContext context) {
-        return guard.read(context, Permissions.readAll("a copy of the registry"), (deadlineNanos, gateway) -> {
+    public CompletionStage<TermClosure> closure(CallContext context) {
+        return guard.read(context, Permissions.READ_COPY, (deadlineNanos, gateway) -> {
             gateway.readsCopy();
             return CompletableFuture.completedFuture(guard.closure());
         });

@@ -3,6 +3,7 @@ package io.tagbahn.server.service.lookup;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InvalidArgument;
@@ -21,9 +22,11 @@ import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.census.ServiceInventory;
 import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.listing.RegistrationsPage;
+import io.tagbahn.server.protocol.IsolationMarking;
 import io.tagbahn.server.service.gateway.Records;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import java.util.ArrayList;
@@ -36,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -69,13 +73,22 @@ public final class RegistrationsService {
     /** Like {@link #registrations}, for the selected registrations. */
     public CompletionStage<RegistrationsPage> search(
             InstanceSelector selector, Optional<String> cursor, OptionalInt limit, CallContext context) {
+        return search(selector, cursor, limit, IsolationMarking.MARKED, context);
+    }
+
+    public CompletionStage<RegistrationsPage> search(
+            InstanceSelector selector,
+            Optional<String> cursor,
+            OptionalInt limit,
+            IsolationMarking marking,
+            CallContext context) {
         return guard.admit(context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
             int pageSize = limit.orElse(REGISTRATIONS_PER_PAGE_MAX);
             if (pageSize < 1 || pageSize > REGISTRATIONS_PER_PAGE_MAX) {
                 throw new InvalidArgument(
                         "limit", "must be between 1 and " + REGISTRATIONS_PER_PAGE_MAX + ", got " + pageSize);
             }
-            return gateway.records().page(selector, cursor, pageSize, deadlineNanos);
+            return gateway.records().with(marking).page(selector, cursor, pageSize, deadlineNanos);
         });
     }
 
@@ -140,10 +153,15 @@ public final class RegistrationsService {
      * @return fails with {@link InvalidArgument}
      */
     public CompletionStage<ServicesPage> services(ServicesQuery query, CallContext context) {
+        return services(query, IsolationMarking.MARKED, context);
+    }
+
+    public CompletionStage<ServicesPage> services(ServicesQuery query, IsolationMarking marking, CallContext context) {
         return guard.admit(context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
             ServiceRanking ranking = new ServiceRanking(query);
             return gateway.records()
-                    .services(deadlineNanos)
+                    .with(marking)
+                    .services(ranking::finds, deadlineNanos)
                     .thenApply(all -> ranking.page(all.services(), all.degradedReason()));
         });
     }
@@ -162,7 +180,7 @@ public final class RegistrationsService {
             ServiceRanking ranking = new ServiceRanking(query);
             Optional<Iri> wanted = concept.map(this::currentConcept);
             return gateway.records()
-                    .inventory(ForkJoinPool.commonPool(), deadlineNanos)
+                    .inventory(ranking::finds, ForkJoinPool.commonPool(), deadlineNanos)
                     .thenApply(inventory -> {
                         List<ServiceSummary> services = inventory.services().stream()
                                 .filter(service -> wanted.isEmpty()
@@ -220,7 +238,7 @@ public final class RegistrationsService {
                 context,
                 Permissions.READ,
                 RequestGuard.SCAN_DEADLINE_DEFAULT,
-                (deadlineNanos, gateway) -> gateway.records().inventory(executor, deadlineNanos));
+                (deadlineNanos, gateway) -> gateway.records().inventory(name -> true, executor, deadlineNanos));
         return inventory.thenAcceptAsync(visitor, executor);
     }
 
@@ -229,23 +247,47 @@ public final class RegistrationsService {
      *
      * @param ignoresChecks whether to leave out the instances that only fail a health check. If it is empty, a limited token learns only
      *     of the ids that begin with a visible service
+     * @param target adds the instances whose last registration it does not match
+     * @param listedUnder by id, a tag under which the caller saw the instance
      * @return fails with {@link InvalidArgument}
      */
     public CompletionStage<List<InstanceId>> withdrawn(
-            List<String> ids, Optional<Boolean> ignoresChecks, CallContext context) {
+            List<String> ids,
+            Optional<Boolean> ignoresChecks,
+            Optional<RecordedQuery> target,
+            Map<String, String> listedUnder,
+            CallContext context) {
+        return readRecords(ignoresChecks.isPresent(), context, (records, deadlineNanos) -> {
+            checkCount(ids, REGISTRATIONS_PER_PAGE_MAX);
+            return records.withdrawn(
+                    ids.stream().map(InstanceId::new).toList(), ignoresChecks, target, listedUnder, deadlineNanos);
+        });
+    }
+
+    /** Returns the id of an instance that has refused a connection if another service has taken its address, and otherwise nothing. */
+    public CompletionStage<List<InstanceId>> displaced(Instance refused, long refusedMillisAgo, CallContext context) {
+        return readRecords(
+                /* mayBorrow= */ true,
+                context,
+                (records, deadlineNanos) -> records.isDisplaced(refused, refusedMillisAgo, deadlineNanos)
+                        .thenApply(isDisplaced -> isDisplaced ? List.of(refused.id()) : List.of()));
+    }
+
+    /** @param mayBorrow whether the namespace may be a fallback of the caller's own */
+    private <T> CompletionStage<T> readRecords(
+            boolean mayBorrow, CallContext context, BiFunction<Records, Long, CompletionStage<T>> read) {
         Optional<Namespace> borrower;
         try {
-            borrower = ignoresChecks.isPresent() ? borrowerOf(context) : Optional.empty();
+            borrower = mayBorrow ? borrowerOf(context) : Optional.empty();
         } catch (NotReady e) {
             return CompletableFuture.failedFuture(e);
         }
         CallContext admitted = borrower.map(context::withNamespace).orElse(context);
         return guard.admit(admitted, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
-            checkCount(ids, REGISTRATIONS_PER_PAGE_MAX);
             Records records = borrower.isPresent()
                     ? gateway.recordsInFallback(context.namespace().orElseThrow())
                     : gateway.records();
-            return records.withdrawn(ids.stream().map(InstanceId::new).toList(), ignoresChecks, deadlineNanos);
+            return read.apply(records, deadlineNanos);
         });
     }
 

@@ -89,6 +89,11 @@ final class ServiceRanking {
         return Comparator.comparingInt(service -> -count.applyAsInt(service.counts()));
     }
 
+    /** Returns true if the search finds the service of this name. */
+    boolean finds(String name) {
+        return search.isEmpty() || fold(name).contains(search);
+    }
+
     /** Selects the page with a bounded heap, because there may be as many services as instances. */
     ServicesPage page(List<ServiceSummary> services, DegradedReason degradedReason) {
         PriorityQueue<ServiceSummary> lastFirst = new PriorityQueue<>(order.reversed());
@@ -96,7 +101,7 @@ final class ServiceRanking {
         int total = 0;
         boolean more = false;
         for (ServiceSummary service : services) {
-            if (!search.isEmpty() && !fold(service.name()).contains(search)) {
+            if (!finds(service.name())) {
                 continue;
             }
             total++;

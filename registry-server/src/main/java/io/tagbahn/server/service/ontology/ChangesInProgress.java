@@ -56,8 +56,7 @@ final class ChangesInProgress {
         return withCleanup(change, permits::release);
     }
 
-    /** Runs a change that needs no draft, and passes it its version. */
-    <T> CompletionStage<T> withVersion(
+    private <T> CompletionStage<T> withVersion(
             OntologyRepository repository, Iri iri, LongFunction<CompletionStage<T>> change) {
         long version = nextVersion(repository, iri);
         return withCleanup(() -> change.apply(version), () -> changing.remove(iri, version));

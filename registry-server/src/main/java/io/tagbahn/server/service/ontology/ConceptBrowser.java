@@ -8,8 +8,8 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.Concepts;
+import io.tagbahn.semantics.internal.Concepts;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.limits.ServiceLimits;
 import io.tagbahn.server.service.gateway.Records;
 import io.tagbahn.server.store.Utf8;
@@ -59,7 +59,7 @@ final class ConceptBrowser {
     }
 
     /** @param executor runs the search and the counting */
-    CompletionStage<ConceptPage> find(ConceptQuery query, Closure closure, Records records, Executor executor) {
+    CompletionStage<ConceptPage> find(ConceptQuery query, TermClosure closure, Records records, Executor executor) {
         Concepts concepts = closure.concepts();
         List<Iri> among = among(closure, query);
         if (!requests.tryAcquire()) {
@@ -83,7 +83,7 @@ final class ConceptBrowser {
                 .whenComplete((page, error) -> requests.release());
     }
 
-    private static List<Iri> among(Closure closure, ConceptQuery query) {
+    private static List<Iri> among(TermClosure closure, ConceptQuery query) {
         List<Iri> all = query.parent()
                 .map(parent -> closure.concepts().children(resolved(closure, "parent", parent)))
                 .orElseGet(closure.concepts()::all);
@@ -94,7 +94,7 @@ final class ConceptBrowser {
                         .toList();
     }
 
-    private static Iri resolved(Closure closure, String field, String text) {
+    private static Iri resolved(TermClosure closure, String field, String text) {
         try {
             return closure.concepts().require(text);
         } catch (InvalidArgument e) {

@@ -7,11 +7,11 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Description;
-import io.tagbahn.semantics.Jena;
-import io.tagbahn.semantics.MemoryBudget;
 import io.tagbahn.semantics.SourceFormat;
+import io.tagbahn.semantics.internal.Jena;
+import io.tagbahn.semantics.internal.MemoryBudget;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.limits.ServiceLimits;
 import io.tagbahn.server.ontology.HeapBudget;
@@ -77,7 +77,7 @@ public final class DescriptionService implements AutoCloseable {
             byte[] bytes = Compression.bytes(document, MemoryBudget.UNLIMITED);
             long nowNanos = guard.nanoTime();
             long endNanos = nowNanos + Math.min(deadlineNanos - nowNanos, TIMEOUT_MAX.toNanos());
-            Optional<Closure> ontologies = guard.closureIfCurrent();
+            Optional<TermClosure> ontologies = guard.closureIfCurrent();
             return submit(() -> {
                 Jena.startOffline();
                 Budget budget = new Budget(endNanos);

@@ -9,8 +9,10 @@ import io.tagbahn.model.OntologyImpact;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.OntologyReceipt;
 import io.tagbahn.model.StaleGeneration;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.syntax.TurtlePrecheck;
+import io.tagbahn.server.impact.Assessment;
 import io.tagbahn.server.ontology.OntologyDraft;
 import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.protocol.OntologyHead;
@@ -40,6 +42,7 @@ final class OntologyChange {
     private final Iri iri;
     private final long version;
     private final ChangeOptions options;
+    private final boolean force;
     private final Condition condition;
     private final Map<String, String> details;
     private final long deadlineNanos;
@@ -51,6 +54,7 @@ final class OntologyChange {
             Iri iri,
             long version,
             ChangeOptions options,
+            boolean force,
             Condition condition,
             Map<String, String> details,
             long deadlineNanos) {
@@ -59,6 +63,7 @@ final class OntologyChange {
         this.iri = iri;
         this.version = version;
         this.options = options;
+        this.force = force;
         this.condition = condition;
         this.details = details;
         this.deadlineNanos = deadlineNanos;
@@ -66,7 +71,7 @@ final class OntologyChange {
 
     private record Outcome(List<String> warnings, boolean superseded) {}
 
-    CompletionStage<OntologyReceipt> put(OntologyPut put, AllNamespaces allNamespaces) {
+    CompletionStage<ChangeResult> put(OntologyPut put, AllNamespaces allNamespaces) {
         OntologyRepository repository = repository();
         int bytesMax = repository.config().document().bytesMax();
         return repository
@@ -78,18 +83,24 @@ final class OntologyChange {
                         .review(options.dryRun())
                         .thenCompose(review -> inTurn(locked -> locked.impact(
                                         draft.before(), draft.after(), Optional.of(draft), allNamespaces)
-                                .thenCompose(impact -> locked.conclude(draft, review, impact)))));
+                                .thenCompose(assessment ->
+                                        locked.conclude(draft, review, withLostLines(draft, assessment))))));
+    }
+
+    /** A document whose line breaks were dropped on its way has lost all that follows its first comment. */
+    private static Assessment withLostLines(OntologyDraft draft, Assessment assessment) {
+        if (!draft.ontology().warnings().contains(TurtlePrecheck.NO_LINE_BREAKS)) {
+            return assessment;
+        }
+        List<String> harms =
+                new ArrayList<>(List.of("Statements may be lost, because " + TurtlePrecheck.NO_LINE_BREAKS + "."));
+        harms.addAll(assessment.harms());
+        return new Assessment(assessment.impact(), harms);
     }
 
     /** Removes the ontology if the options allow it, and reports the impact. */
-    CompletionStage<OntologyReceipt> remove(AllNamespaces allNamespaces) {
+    CompletionStage<ChangeResult> remove(AllNamespaces allNamespaces) {
         return inTurn(locked -> locked.reviewAndRemove(allNamespaces));
-    }
-
-    /** Removes the ontology without computing the impact. */
-    CompletionStage<Void> removeUnreviewed() {
-        String active = repository().active().closure().version();
-        return inTurn(locked -> locked.replicateRemoval(active)).thenAccept(outcome -> {});
     }
 
     private OntologyRepository repository() {
@@ -102,16 +113,18 @@ final class OntologyChange {
             return steps.apply(this);
         }
         return ontologies.exclusively(
-                locked -> steps.apply(
-                        new OntologyChange(guard, locked, iri, version, options, condition, details, deadlineNanos)),
+                locked -> steps.apply(new OntologyChange(
+                        guard, locked, iri, version, options, force, condition, details, deadlineNanos)),
                 deadlineNanos);
     }
 
-    private boolean isApplied(OntologyImpact impact) {
-        return !options.dryRun() && !options.refuses(impact);
+    private boolean isApplied(Assessment assessment) {
+        return !options.dryRun()
+                && !options.refuses(assessment.impact())
+                && (force || assessment.harms().isEmpty());
     }
 
-    private CompletionStage<OntologyReceipt> reviewAndRemove(AllNamespaces allNamespaces) {
+    private CompletionStage<ChangeResult> reviewAndRemove(AllNamespaces allNamespaces) {
         long known = ChangesInProgress.knownVersion(repository(), iri);
         OntologyInfo info = Optional.ofNullable(
                         repository().active().ontologies().get(iri.value()))
@@ -120,11 +133,11 @@ final class OntologyChange {
         return repository().draftRemoval(iri).thenCompose(draft -> {
             String reviewed = draft.before().version(); // so that the draft is garbage when the removal is applied
             return impact(draft.before(), draft.after(), Optional.empty(), allNamespaces)
-                    .thenCompose(impact -> {
-                        CompletionStage<Outcome> outcome = isApplied(impact)
+                    .thenCompose(assessment -> {
+                        CompletionStage<Outcome> outcome = isApplied(assessment)
                                 ? replicateRemoval(reviewed)
                                 : CompletableFuture.completedFuture(new Outcome(List.of(), false));
-                        return outcome.thenApply(ended -> receipt(info, ended, Optional.empty(), impact));
+                        return outcome.thenApply(ended -> result(info, ended, Optional.empty(), assessment));
                     });
         });
     }
@@ -135,8 +148,8 @@ final class OntologyChange {
     }
 
     /** The report gets half of the remaining time, so that a slow one is incomplete and does not fail the change. */
-    private CompletionStage<OntologyImpact> impact(
-            Closure before, Closure after, Optional<OntologyDraft> draft, AllNamespaces allNamespaces) {
+    private CompletionStage<Assessment> impact(
+            TermClosure before, TermClosure after, Optional<OntologyDraft> draft, AllNamespaces allNamespaces) {
         long nowNanos = guard.nanoTime();
         return allNamespaces.impact(
                 before,
@@ -147,23 +160,23 @@ final class OntologyChange {
                 nowNanos + (deadlineNanos - nowNanos) / 2);
     }
 
-    private CompletionStage<OntologyReceipt> conclude(
-            OntologyDraft draft, OntologyReview.Review review, OntologyImpact impact) {
-        if (isApplied(impact)) {
+    private CompletionStage<ChangeResult> conclude(
+            OntologyDraft draft, OntologyReview.Review review, Assessment assessment) {
+        if (isApplied(assessment)) {
             OntologyInfo info = info(draft.ontology(), version, ontologies.author());
             return apply(draft).thenApply(outcome -> {
                 // The review's warnings come last, because a long list is cut off.
                 List<String> warnings = new ArrayList<>(outcome.warnings());
                 warnings.addAll(review.warnings());
-                return receipt(info, new Outcome(warnings, outcome.superseded()), Optional.empty(), impact);
+                return result(info, new Outcome(warnings, outcome.superseded()), Optional.empty(), assessment);
             });
         }
         Optional<OntologyEffect> effect = options.dryRun() ? Optional.of(review.effect()) : Optional.empty();
-        return CompletableFuture.completedFuture(receipt(
+        return CompletableFuture.completedFuture(result(
                 info(draft.ontology(), ChangesInProgress.knownVersion(repository(), iri), ""),
                 new Outcome(review.warnings(), false),
                 effect,
-                impact));
+                assessment));
     }
 
     private CompletionStage<Outcome> apply(OntologyDraft draft) {
@@ -227,17 +240,30 @@ final class OntologyChange {
         }
     }
 
-    private OntologyReceipt receipt(
-            OntologyInfo info, Outcome outcome, Optional<OntologyEffect> effect, OntologyImpact impact) {
+    private ChangeResult result(
+            OntologyInfo info, Outcome outcome, Optional<OntologyEffect> effect, Assessment assessment) {
+        OntologyImpact impact = assessment.impact();
         details.put("impact", summary(impact));
-        List<String> warnings = outcome.warnings();
+        List<String> warnings = new ArrayList<>(outcome.warnings());
+        Optional<String> refusal = Optional.empty();
+        if (!force && !assessment.harms().isEmpty() && !options.refuses(impact)) {
+            String harms = String.join(" ", assessment.harms());
+            if (options.dryRun()) {
+                warnings.add(0, "the change will be refused unless it is forced. " + harms);
+            } else {
+                refusal = Optional.of("the change would do harm, so nothing was changed. " + harms
+                        + " To apply it anyway, set force, or pass --yes to the command.");
+            }
+        }
         List<String> reported = warnings;
         if (warnings.size() > WARNINGS_MAX) {
             reported = new ArrayList<>(warnings.subList(0, WARNINGS_MAX));
             reported.add("and " + (warnings.size() - WARNINGS_MAX) + " more warnings");
         }
-        return new OntologyReceipt(
-                info, reported, effect, Optional.of(impact), options.refuses(impact), outcome.superseded());
+        boolean refused = options.refuses(impact) || refusal.isPresent();
+        return new ChangeResult(
+                new OntologyReceipt(info, reported, effect, Optional.of(impact), refused, outcome.superseded()),
+                refusal);
     }
 
     /** Counts the consequences of a change for the audit log, and quotes the first breaking one. */

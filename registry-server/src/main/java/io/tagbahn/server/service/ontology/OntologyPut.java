@@ -11,6 +11,12 @@ import java.util.Optional;
  *
  * @param document the document's bytes, possibly compressed
  * @param contentEncoding the compression, if any
+ * @param force apply the change even if it is known to do harm
  */
 public record OntologyPut(
-        Iri iri, ByteBuffer document, String mediaType, Optional<String> contentEncoding, ChangeOptions options) {}
+        Iri iri,
+        ByteBuffer document,
+        String mediaType,
+        Optional<String> contentEncoding,
+        ChangeOptions options,
+        boolean force) {}

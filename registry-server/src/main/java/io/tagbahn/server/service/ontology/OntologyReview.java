@@ -4,9 +4,9 @@ package io.tagbahn.server.service.ontology;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.OntologyEffect;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.ClosureChange;
 import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.internal.ClosureChange;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.ontology.OntologyDraft;
 import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.service.gateway.AllNamespaces;
@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,14 +94,17 @@ final class OntologyReview {
 
     private void review(AllNamespaces.EntriesPage page, boolean withEffect) {
         incomplete |= page.mayBeIncomplete();
-        page.byNamespace().forEach(entries -> review(entries, withEffect));
+        for (AllNamespaces.Entries ofNamespace : page.byNamespace()) {
+            ofNamespace.entries().stream()
+                    .gather(Gatherers.windowFixed(TAGS_PER_DEADLINE_CHECK))
+                    .forEach(entries -> review(entries, ofNamespace.isQuotable(), withEffect));
+        }
     }
 
-    private void review(AllNamespaces.Entries ofNamespace, boolean withEffect) {
-        boolean isQuotable = ofNamespace.isQuotable();
-        List<Tag> tags = new ArrayList<>(ofNamespace.entries().size());
-        Closure after = draft.after();
-        for (String entry : ofNamespace.entries()) {
+    private void review(List<String> entries, boolean isQuotable, boolean withEffect) {
+        List<Tag> tags = new ArrayList<>(entries.size());
+        TermClosure after = draft.after();
+        for (String entry : entries) {
             try {
                 tags.add(Tag.parse(entry));
             } catch (InvalidArgument e) {
@@ -115,11 +119,10 @@ final class OntologyReview {
             }
         }
         // Each tag takes time in proportion to the number of terms above it.
-        for (int from = 0; withEffect && from < tags.size(); from += TAGS_PER_DEADLINE_CHECK) {
+        if (withEffect) {
             guard.checkDeadline(deadlineNanos);
-            List<Tag> some = tags.subList(from, Math.min(tags.size(), from + TAGS_PER_DEADLINE_CHECK));
             OntologyEffect part =
-                    ClosureChange.between(draft.before(), after, some).effect();
+                    ClosureChange.between(draft.before(), after, tags).effect();
             effect = effect.plus(
                     isQuotable ? part : new OntologyEffect(part.tagsGaining(), part.tagsLosing(), List.of()));
         }

@@ -12,7 +12,6 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.OntologyDocument;
 import io.tagbahn.model.OntologyInfo;
-import io.tagbahn.model.OntologyReceipt;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.Signal;
@@ -63,7 +62,7 @@ public final class OntologyService {
      *
      * @return fails with {@link InvalidArgument}, including the line and column if they are known
      */
-    public CompletionStage<OntologyReceipt> put(OntologyPut put, CallContext context) {
+    public CompletionStage<ChangeResult> put(OntologyPut put, CallContext context) {
         return put(put, Condition.NONE, context);
     }
 
@@ -78,14 +77,14 @@ public final class OntologyService {
     }
 
     /** Like {@link #put(OntologyPut, CallContext)}, but fails with {@link StaleGeneration} if the condition is false. */
-    public CompletionStage<OntologyReceipt> put(OntologyPut put, Condition condition, CallContext context) {
+    public CompletionStage<ChangeResult> put(OntologyPut put, Condition condition, CallContext context) {
         Map<String, String> details = new ConcurrentHashMap<>(Map.of(
                 "ontology",
                 put.iri().value(),
                 "bytes",
                 String.valueOf(put.document().remaining())));
         ChangeOptions options = put.options();
-        CompletionStage<OntologyReceipt> done =
+        CompletionStage<ChangeResult> done =
                 guard.admit(context, permission(options), PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     Compression.check(put.contentEncoding());
                     SourceFormat.ofMediaType(put.mediaType()); // rejects an unknown type before it takes a permit
@@ -102,33 +101,38 @@ public final class OntologyService {
                                             put.iri(),
                                             version,
                                             options,
+                                            put.force(),
                                             condition,
                                             details,
                                             deadlineNanos)
                                     .put(put, gateway.allNamespaces()));
                 });
-        return audited("putOntology", options, details, context, done);
+        return audited("putOntology", options, put.force(), details, context, done);
     }
 
     private static Permission permission(ChangeOptions options) {
         return options.dryRun() ? Permissions.REVIEW_ONTOLOGIES : Permissions.CHANGE_ONTOLOGIES;
     }
 
-    private CompletionStage<OntologyReceipt> audited(
+    private CompletionStage<ChangeResult> audited(
             String operation,
             ChangeOptions options,
+            boolean force,
             Map<String, String> details,
             CallContext context,
-            CompletionStage<OntologyReceipt> done) {
+            CompletionStage<ChangeResult> done) {
         if (options.dryRun()) {
             details.put("dryRun", "true");
         }
+        if (force) {
+            details.put("force", "true");
+        }
         AuditEntry.addWaivers(details, options);
-        return guard.auditor().record(operation, details, context, done, receipt -> {
+        return guard.auditor().record(operation, details, context, done, result -> {
             if (options.dryRun()) {
                 return "previewed";
             }
-            return receipt.refused() ? "refused" : AuditEntry.DONE;
+            return result.receipt().refused() ? "refused" : AuditEntry.DONE;
         });
     }
 
@@ -138,43 +142,15 @@ public final class OntologyService {
     }
 
     /**
-     * Removes an ontology from all reachable nodes.
+     * Removes an ontology from all reachable nodes, and reports the impact. The receipt describes the removed document.
      *
-     * @return fails with {@link NotFound}
+     * @param force remove it even if that is known to do harm
+     * @return fails with {@link NotFound}, or with {@link StaleGeneration} if the condition is false
      */
-    public CompletionStage<Void> remove(Iri iri, CallContext context) {
-        return remove(iri, Condition.NONE, context);
-    }
-
-    /** Like {@link #remove(Iri, CallContext)}, but fails with {@link StaleGeneration} if the condition is false. */
-    public CompletionStage<Void> remove(Iri iri, Condition condition, CallContext context) {
+    public CompletionStage<ChangeResult> remove(
+            Iri iri, ChangeOptions options, boolean force, Condition condition, CallContext context) {
         Map<String, String> details = new ConcurrentHashMap<>(Map.of("ontology", iri.value()));
-        CompletionStage<Void> done =
-                guard.admit(context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
-                    Ontologies ontologies = gateway.ontologiesToChange();
-                    checkRemovable(ontologies.repository(), iri);
-                    return changes.withVersion(
-                            ontologies.repository(),
-                            iri,
-                            version -> new OntologyChange(
-                                            guard,
-                                            ontologies,
-                                            iri,
-                                            version,
-                                            ChangeOptions.APPLY,
-                                            condition,
-                                            details,
-                                            deadlineNanos)
-                                    .removeUnreviewed());
-                });
-        return guard.auditor().record("removeOntology", details, context, done);
-    }
-
-    /** Like {@link #remove(Iri, Condition, CallContext)}, and reports the impact. The receipt describes the removed document. */
-    public CompletionStage<OntologyReceipt> remove(
-            Iri iri, ChangeOptions options, Condition condition, CallContext context) {
-        Map<String, String> details = new ConcurrentHashMap<>(Map.of("ontology", iri.value()));
-        CompletionStage<OntologyReceipt> done =
+        CompletionStage<ChangeResult> done =
                 guard.admit(context, permission(options), PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     Ontologies ontologies = gateway.ontologiesToChange();
                     checkRemovable(ontologies.repository(), iri);
@@ -184,10 +160,18 @@ public final class OntologyService {
                             iri,
                             gateway,
                             version -> new OntologyChange(
-                                            guard, ontologies, iri, version, options, condition, details, deadlineNanos)
+                                            guard,
+                                            ontologies,
+                                            iri,
+                                            version,
+                                            options,
+                                            force,
+                                            condition,
+                                            details,
+                                            deadlineNanos)
                                     .remove(gateway.allNamespaces()));
                 });
-        return audited("removeOntology", options, details, context, done);
+        return audited("removeOntology", options, force, details, context, done);
     }
 
     /** A removal that is not on disk yet may be repeated, and a document that could not be loaded may be removed. */

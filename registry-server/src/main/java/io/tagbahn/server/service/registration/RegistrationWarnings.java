@@ -9,17 +9,17 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.Concepts;
-import io.tagbahn.semantics.description.DescriptionText;
-import io.tagbahn.semantics.description.EditedTags;
-import io.tagbahn.semantics.description.OwnedIri;
+import io.tagbahn.semantics.internal.Concepts;
+import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.description.DescriptionText;
+import io.tagbahn.semantics.internal.description.EditedTags;
+import io.tagbahn.semantics.internal.description.OwnedIri;
 import io.tagbahn.server.cluster.write.WriteResult;
 import io.tagbahn.server.protocol.OperatorOverride;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -34,12 +34,12 @@ final class RegistrationWarnings {
             List.of("rdf:", "rdfs:", "owl:", "xsd:", "schema:", "skos:", "foaf:", "dc:", "dcterms:");
 
     private final RegisterRequest request;
-    private final Closure closure;
+    private final TermClosure closure;
     private @Nullable Set<Iri> offered;
     private @Nullable Set<String> messages;
     private boolean hasDescription;
 
-    RegistrationWarnings(RegisterRequest request, Closure closure) {
+    RegistrationWarnings(RegisterRequest request, TermClosure closure) {
         this.request = request;
         this.closure = closure;
     }
@@ -67,15 +67,12 @@ final class RegistrationWarnings {
                 .value()
                 .ifPresent(weight -> warnings.add(ofOverride("weight " + weight, "set-weight ID --clear")));
         Duration granted = written.lease();
-        if (request.instance()
-                .host()
-                .address()
-                .filter(InetAddress::isAnyLocalAddress)
-                .isPresent()) {
+        if (request.instance().host().isWildcard()) { // only a restore gets this far
             warnings.add(new TagWarning(
                     "host",
-                    request.instance().host() + " is an address to listen on, and callers cannot connect to it;"
-                            + " register an address at which they can reach the instance"));
+                    request.instance().host()
+                            + " is an address to listen on, so each caller connects to its own machine;"
+                            + " register an address at which callers can reach the instance"));
         }
         request.lease()
                 .filter(requested -> requested.toMillis() != granted.toMillis())
@@ -84,7 +81,7 @@ final class RegistrationWarnings {
                         "requested " + requested.toMillis() + " ms, but granted " + granted.toMillis() + " ms, the "
                                 + (requested.compareTo(granted) < 0 ? "shortest" : "longest")
                                 + " lease that the registry allows")));
-        return warnings;
+        return Collections.unmodifiableList(warnings);
     }
 
     /** Edited tags are accepted, because they work as long as all replicas have the same ones. */

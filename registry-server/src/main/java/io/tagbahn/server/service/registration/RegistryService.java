@@ -17,6 +17,7 @@ import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.PartialHeartbeat;
+import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.Registrant;
 import io.tagbahn.model.Scope;
@@ -24,7 +25,7 @@ import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
@@ -96,13 +97,25 @@ public final class RegistryService {
         return grant(
                 request,
                 context,
-                (deadlineNanos, gateway) -> gateway.writes().register(request, registrant, deadlineNanos));
+                (deadlineNanos, gateway) -> registrant == Registrant.RESTORE
+                        ? gateway.writes().register(request, registrant, deadlineNanos)
+                        : gateway.writes().register(callable(request), registrant, deadlineNanos));
     }
 
     /** Registers an instance for the API of another registry, which has set the metadata keys that it reserves. */
     public CompletionStage<LeaseGrant> register(RegisterRequest request, ReservedKeys keys, CallContext context) {
         return grant(
-                request, context, (deadlineNanos, gateway) -> gateway.writes().register(request, keys, deadlineNanos));
+                request,
+                context,
+                (deadlineNanos, gateway) -> gateway.writes().register(callable(request), keys, deadlineNanos));
+    }
+
+    /** Refuses a new wildcard host. An instance that an earlier release has stored with one can still be changed and restored. */
+    private static RegisterRequest callable(RegisterRequest request) {
+        if (request.mode() == RegisterMode.REPLACE) {
+            request.instance().host().refuseWildcard("host");
+        }
+        return request;
     }
 
     /**
@@ -156,7 +169,7 @@ public final class RegistryService {
         List<TagWarning> warnings = new ArrayList<>();
         RegistrationWarnings.ofDescription(request).ifPresent(warnings::add);
         int bytes = 0;
-        Closure closure = guard.closureIfCurrent().orElseGet(Closure::empty);
+        TermClosure closure = guard.closureIfCurrent().orElseGet(TermClosure::empty);
         int checked = 0;
         Tag lastCleanTag = null;
         RegistrationWarnings likelyMistakes = new RegistrationWarnings(request, closure);

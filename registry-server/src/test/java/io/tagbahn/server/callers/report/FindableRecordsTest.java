@@ -16,11 +16,11 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
-import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.ConceptHistory;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.OntologyReader;
-import io.tagbahn.semantics.PatternTerms;
+import io.tagbahn.semantics.internal.ConceptHistory;
+import io.tagbahn.semantics.internal.PatternTerms;
+import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.ConsulFilter;
@@ -59,7 +59,7 @@ final class FindableRecordsTest {
         int leftOut = 0;
         for (int round = 0; round < 30; round++) {
             Namespace namespace = round % 2 == 0 ? Namespace.DEFAULT : new Namespace("staging");
-            Closure closure = closureWithHistory();
+            TermClosure closure = closureWithHistory();
             List<Registered> all =
                     IntStream.range(0, 25).mapToObj(i -> register(i, namespace)).toList();
             PatternTerms terms = new PatternTerms(closure);
@@ -86,7 +86,11 @@ final class FindableRecordsTest {
     }
 
     private static Set<Replay.Group> answer(
-            RecordedQuery query, MeaningSince since, List<Registered> records, Namespace namespace, Closure closure) {
+            RecordedQuery query,
+            MeaningSince since,
+            List<Registered> records,
+            Namespace namespace,
+            TermClosure closure) {
         Replay replay = new Replay(List.of(query));
         records.forEach(each -> replay.add(each.instance(), each.tags(), each.standing(), Replay.ForeignView.ANY));
         Principal anybody = CallerReplay.UNLIMITED.in(namespace);
@@ -119,14 +123,14 @@ final class FindableRecordsTest {
     }
 
     /** Removes a concept, whose last meaning a watch then keeps. */
-    private Closure closureWithHistory() {
+    private TermClosure closureWithHistory() {
         List<String> axioms = new ArrayList<>();
         IntStream.range(0, TERMS).forEach(i -> axioms.add("<" + NS + "k" + i + "> a owl:Class"));
         IntStream.range(0, 14).forEach(i -> axioms.add(anyAxiom()));
-        Closure before = compile(axioms);
+        TermClosure before = compile(axioms);
         String removed = iri("k");
         axioms.removeIf(axiom -> axiom.contains(removed));
-        Closure after = compile(axioms);
+        TermClosure after = compile(axioms);
         ConceptHistory history = after.history().copy();
         history.record(before, after, 1);
         return after.withHistory(history);
@@ -144,13 +148,13 @@ final class FindableRecordsTest {
         };
     }
 
-    private static Closure compile(List<String> axioms) {
+    private static TermClosure compile(List<String> axioms) {
         String turtle = """
                 @prefix owl: <http://www.w3.org/2002/07/owl#> .
                 @prefix rdfs: <http://www.w3.org/2000/01/rdf-schema#> .
                 <https://shop.example/ns> a owl:Ontology .
                 """ + String.join(" .\n", axioms) + " .\n";
-        return Closure.of(List.of(new OntologyReader()
+        return TermClosure.of(List.of(new OntologyReader()
                 .read(turtle.getBytes(StandardCharsets.UTF_8))
                 .ontology()));
     }

@@ -56,7 +56,14 @@ final class DeferredPostingsTest {
 
     /** Merges one source's part of a version, as a state transfer does. */
     private void receive(long generation, String... entries) {
-        receive(new Change.PostedCopy(CARDS, List.of(entries), generation, OperatorOverride.NONE, 0));
+        receive(new Change.PostedCopy(
+                CARDS,
+                List.of(entries),
+                generation,
+                OperatorOverride.NONE,
+                0,
+                HealthVerdict.NONE,
+                RecordFingerprint.UNKNOWN));
     }
 
     private void receive(Change part) {
@@ -84,10 +91,12 @@ final class DeferredPostingsTest {
         HealthVerdict failing = new HealthVerdict(true, "refused", 5);
         receive(1, "cards");
 
-        receive(new Change.PostedCopy(CARDS, List.of("beta"), 2, OperatorOverride.NONE, 9));
+        receive(new Change.PostedCopy(
+                CARDS, List.of("beta"), 2, OperatorOverride.NONE, 9, HealthVerdict.NONE, RecordFingerprint.UNKNOWN));
         receive(new Change.PostedCopy(
                 CARDS, List.of("cards"), 2, OperatorOverride.NONE, 9, failing, RecordFingerprint.UNKNOWN));
-        receive(new Change.PostedCopy(CARDS, List.of("wallet"), 2, OperatorOverride.NONE, 8));
+        receive(new Change.PostedCopy(
+                CARDS, List.of("wallet"), 2, OperatorOverride.NONE, 8, HealthVerdict.NONE, RecordFingerprint.UNKNOWN));
         join(deferred.merge(DEADLINE_NANOS));
 
         assertThat(posted()).containsExactly("beta", "cards");

@@ -107,7 +107,7 @@ class DroppedCopiesTest {
 
     @Test
     void fullNodeIsIncompleteUntilItHasAllCopies() {
-        startSmall(limits(20, 10));
+        startSmall(limits(16, 10)); // Copies may take a further quarter.
         assertThat(cluster.node("n2").store.instanceCount()).isEqualTo(20);
         assertThat(saysThatItIsWhole("n2")).isFalse();
         LookupResult found =

@@ -29,7 +29,7 @@ final class LinkReportTest {
     }
 
     @Test
-    void earlierReleaseSeesWithdrawalsAndOnlyTheLinksOfNormalMembers() {
+    void linksKeyShowsWithdrawalsAndOnlyTheLinksOfNormalMembers() {
         for (State state : State.values()) {
             LinkReport report = LinkReport.of(state, List.of("n0"));
             String expected = switch (state) {
@@ -41,20 +41,6 @@ final class LinkReportTest {
             assertThat(report.format()).containsEntry("links", expected);
             assertThat(LinkReport.parse(report.format())).contains(report);
         }
-    }
-
-    @Test
-    void withdrawnNodeOfAnEarlierReleaseCountsTowardsTheLimit() {
-        LinkReport earlier = LinkReport.parse(Map.of("links", "withdrawn")).orElseThrow();
-        BrokenLinks.Node receiver = new BrokenLinks.Node("n1", false, LinkReport.of(State.WITHDRAWN, List.of()));
-
-        BrokenLinks links = new BrokenLinks(List.of(
-                new BrokenLinks.Node("n0", false, LinkReport.of(State.NORMAL, List.of("n1"))),
-                receiver,
-                new BrokenLinks.Node("n2", false, earlier)));
-
-        assertThat(links.isAtFault(receiver)).isTrue();
-        assertThat(links.withdraws(receiver)).isFalse();
     }
 
     private static String randomText(SplittableRandom random) {

@@ -15,8 +15,6 @@ import io.tagbahn.server.ring.Placement;
 import io.tagbahn.server.ring.RingMember;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -25,8 +23,6 @@ class ReplicaAgreementTest {
 
     private static final ReplicaPlan OLD = ReplicaPlan.initial(3);
     private static final ReplicaPlan CHANGING = OLD.towards(Placement.ALL);
-    private static final ClusterMember EARLIER_RELEASE =
-            member("other", new MemberSettings(OptionalInt.of(3), Optional.empty(), ""));
 
     private final ReplicaAgreement agreement = new ReplicaAgreement(
             "self", NodeConfig.parse(Map.of("cluster.replicas", "all")).cluster());
@@ -57,7 +53,6 @@ class ReplicaAgreementTest {
     void changeBeginsOnlyOnceEveryMemberAsksForIt() {
         assertThat(beside(asking(3, OLD), OLD)).isEqualTo(OLD);
         assertThat(beside(asking(3, OLD).withState(MemberState.DEAD), OLD)).isEqualTo(OLD);
-        assertThat(beside(EARLIER_RELEASE, OLD)).isEqualTo(OLD);
 
         assertThat(beside(asking(3, OLD).withState(MemberState.LEFT), OLD)).isEqualTo(CHANGING);
         assertThat(beside(asking(Placement.ALL, OLD), OLD)).isEqualTo(CHANGING);
@@ -68,12 +63,6 @@ class ReplicaAgreementTest {
         assertThat(beside(asking(Placement.ALL, CHANGING), CHANGING)).isEqualTo(CHANGING.withPrepared(true));
         assertThat(beside(asking(Placement.ALL, CHANGING.withPrepared(true)), CHANGING))
                 .isEqualTo(new ReplicaPlan(2, Placement.ALL, Placement.ALL, false));
-    }
-
-    @Test
-    void joiningNodeAdoptsTheNumberOfAnEarlierRelease() {
-        assertThat(agreement.adopted(ReplicaPlan.initial(Placement.ALL), List.of(EARLIER_RELEASE)))
-                .isEqualTo(OLD);
     }
 
     @Test

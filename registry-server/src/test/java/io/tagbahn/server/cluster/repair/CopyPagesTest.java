@@ -71,7 +71,7 @@ class CopyPagesTest {
                 .copies(
                         "n1",
                         place,
-                        new TransferScope(TransferScope.Pass.ALL, OptionalLong.empty(), false),
+                        new TransferScope(TransferScope.Pass.ALL, OptionalLong.empty()),
                         cluster.deadline())
                 .toCompletableFuture()
                 .join();

@@ -10,12 +10,15 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.LeaseEventFilter;
 import io.tagbahn.server.protocol.LeaseEventPage;
+import io.tagbahn.server.protocol.OperatorOverride;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class LeaseEventLogTest {
@@ -62,5 +65,26 @@ final class LeaseEventLogTest {
         assertThat(events).hasSizeBetween(flood / 2, flood - 1);
         assertThat(events.get(0)).isInstanceOf(LeaseEvent.Deregistered.class);
         assertThat(events.get(events.size() - 1).atMillis()).isEqualTo(flood - 1);
+    }
+
+    @Test
+    void onlyAReadOfFormerRecordsGetsTheLatestExpiriesThatReplicasHaveReplaced() {
+        int count = (int) (LeaseEventLog.FORMER_BYTES_MAX / 200);
+        List<InstanceId> ids = new ArrayList<>();
+        for (int port = 1; port <= count; port++) {
+            Instance instance =
+                    StoreKeys.stored(PROD, Instance.of(new ServiceName("cards"), HostPort.parse("10.0.0.1:" + port)));
+            ids.add(instance.id());
+            var record = new Change.RecordCopy(
+                    instance, List.of(StoreKeys.nameEntry(instance)), 1, 1_000, 0, OperatorOverride.NONE, 0);
+            log.merge(List.of(new LeaseEvent.Expired(record, port)));
+        }
+        LeaseEventFilter filter =
+                LeaseEventFilter.formerRecords(PROD, Set.of(ids.get(0), ids.get(count - 100), ids.get(count - 1)));
+
+        assertThat(events(PROD)).hasSize(1);
+        assertThat(log.page(filter, 0, 1 << 20).events())
+                .extracting(LeaseEvent::id)
+                .containsExactly(ids.get(count - 100), ids.get(count - 1));
     }
 }

@@ -8,12 +8,14 @@ import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.server.protocol.RecoveryStatus;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.sim.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -42,7 +44,12 @@ class HeartbeatBatcherTest {
     private CompletionStage<HeartbeatVotes> homes(List<LeaseRef> leases, long deadlineNanos) {
         messages.add(List.copyOf(leases));
         HeartbeatVotes votes = new HeartbeatVotes();
-        votes.count("home", leases, new RenewResponse(new ReplicaStatus(0, true, false, List.of()), said(leases)));
+        votes.count(
+                "home",
+                leases,
+                new RenewResponse(
+                        new ReplicaStatus(0, true, false, List.of(), OptionalLong.empty(), RecoveryStatus.NONE),
+                        said(leases)));
         CompletableFuture<HeartbeatVotes> answer = new CompletableFuture<>();
         time.after(ROUND_TRIP, () -> answer.complete(votes));
         return answer;

@@ -13,11 +13,15 @@ import io.tagbahn.server.edge.eureka.ResponseCache.Representation;
 import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.service.gateway.MirroredInstance;
+import io.tagbahn.server.sim.Seeds;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -69,6 +73,53 @@ final class EurekaIndexTest {
         assertThat(index.deltaVersion()).isGreaterThan(deltaVersion);
         assertThat(index.version()).isEqualTo(version);
         assertThat(delta()).containsExactly("DELETED WEB moved", "ADDED API moved");
+    }
+
+    @Seeds(count = 4)
+    void indexThatFollowsChangesEqualsOneThatIsBuiltAtOnce(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        Map<InstanceId, MirroredInstance> all = new HashMap<>();
+        for (int step = 0; step < 500; step++) {
+            List<MirroredInstance> updated = new ArrayList<>();
+            List<InstanceId> removed = new ArrayList<>();
+            for (int number : random.ints(3, 0, 10).distinct().toArray()) {
+                InstanceId id = new InstanceId("i" + number);
+                if (random.nextInt(3) == 0) {
+                    removed.add(id);
+                    all.remove(id);
+                } else {
+                    MirroredInstance next =
+                            all.containsKey(id) && random.nextBoolean() ? all.get(id) : randomInstance(id, random);
+                    updated.add(next);
+                    all.put(id, next);
+                }
+            }
+            index.apply(updated, removed);
+
+            EurekaIndex fresh = new EurekaIndex(nanos::get, () -> 0);
+            fresh.apply(List.copyOf(all.values()), List.of());
+            List<EurekaInstance> expected = fresh.snapshot().instances();
+            assertThat(index.snapshot().instances())
+                    .as("seed %d, step %d", seed, step)
+                    .containsExactlyInAnyOrderElementsOf(expected);
+            assertThat(index.instancesOf("N0"))
+                    .as("seed %d, step %d", seed, step)
+                    .containsExactlyInAnyOrderElementsOf(expected.stream()
+                            .filter(each -> each.app().equals("N0"))
+                            .toList());
+        }
+    }
+
+    /** Services and concepts have the same names, and a few instances have a weight. */
+    private static MirroredInstance randomInstance(InstanceId id, SplittableRandom random) {
+        Instance instance = Instance.of(new ServiceName("n" + random.nextInt(12)), ADDRESS)
+                .withId(id)
+                .withWeight(random.nextInt(8) == 0 ? 5 : Instance.WEIGHT_DEFAULT);
+        List<String> concepts = random.ints(random.nextInt(3), 0, 12)
+                .distinct()
+                .mapToObj(i -> "n" + i)
+                .toList();
+        return new MirroredInstance(mirrored(instance, List.of()).registration(), concepts);
     }
 
     @Test

@@ -54,7 +54,8 @@ final class ServiceSeriesTest {
                 true,
                 false,
                 false,
-                false);
+                false,
+                List.of());
     }
 
     @Test

@@ -73,29 +73,32 @@ final class AnyMessage {
     }
 
     private static Object value(FieldValueMetaData data, int number, int variant) {
-        if (data instanceof StructMetaData struct) {
-            return filled(struct.structClass, variant);
-        } else if (data instanceof EnumMetaData of) {
-            Object[] constants = of.enumClass.getEnumConstants();
-            return constants[number % constants.length];
-        } else if (data instanceof ListMetaData list) {
-            return new ArrayList<>(List.of(
-                    value(list.elemMetaData, number, variant), value(list.elemMetaData, number + 1, variant + 1)));
-        } else if (data instanceof SetMetaData set) {
-            return new HashSet<>(List.of(value(set.elemMetaData, number, variant)));
-        } else if (data instanceof MapMetaData map) {
-            return new HashMap<>(
-                    Map.of(value(map.keyMetaData, number, variant), value(map.valueMetaData, number, variant)));
-        }
-        return switch (data.type) {
-            case TType.BOOL -> true;
-            case TType.BYTE -> (byte) number;
-            case TType.I16 -> (short) (100 + number);
-            case TType.I32 -> 10_000 + number;
-            case TType.I64 -> 10_000_000_000L + number;
-            case TType.DOUBLE -> number + 0.5;
+        return switch (data) {
+            case StructMetaData struct -> filled(struct.structClass, variant);
+            case EnumMetaData of -> {
+                Object[] constants = of.enumClass.getEnumConstants();
+                yield constants[number % constants.length];
+            }
+            case ListMetaData list ->
+                new ArrayList<>(List.of(
+                        value(list.elemMetaData, number, variant), value(list.elemMetaData, number + 1, variant + 1)));
+            case SetMetaData set -> new HashSet<>(List.of(value(set.elemMetaData, number, variant)));
+            case MapMetaData map ->
+                new HashMap<>(
+                        Map.of(value(map.keyMetaData, number, variant), value(map.valueMetaData, number, variant)));
             default ->
-                data.isBinary() ? ByteBuffer.wrap(new byte[] {(byte) number, (byte) 0xFF}) : "text-" + number + "-ä";
+                switch (data.type) {
+                    case TType.BOOL -> true;
+                    case TType.BYTE -> (byte) number;
+                    case TType.I16 -> (short) (100 + number);
+                    case TType.I32 -> 10_000 + number;
+                    case TType.I64 -> 10_000_000_000L + number;
+                    case TType.DOUBLE -> number + 0.5;
+                    default ->
+                        data.isBinary()
+                                ? ByteBuffer.wrap(new byte[] {(byte) number, (byte) 0xFF})
+                                : "text-" + number + "-ä";
+                };
         };
     }
 
@@ -185,24 +188,26 @@ final class AnyMessage {
 
     /** Returns whether {@code all} contains everything in {@code part}. */
     static boolean says(@Nullable Object all, Object part) {
-        if (part instanceof Fields fields) {
-            return all instanceof Fields more
-                    && fields.byId().entrySet().stream()
-                            .allMatch(field -> says(more.byId().get(field.getKey()), field.getValue()));
-        } else if (part instanceof Value one) {
-            return all instanceof Value other && one.type() == other.type() && says(other.value(), one.value());
-        } else if (part instanceof List<?> list) {
-            if (!(all instanceof List<?> more) || more.size() != list.size()) {
-                return false;
-            }
-            for (int i = 0; i < list.size(); i++) {
-                if (!says(more.get(i), list.get(i))) {
-                    return false;
+        return switch (part) {
+            case Fields fields ->
+                all instanceof Fields more
+                        && fields.byId().entrySet().stream()
+                                .allMatch(field -> says(more.byId().get(field.getKey()), field.getValue()));
+            case Value one ->
+                all instanceof Value other && one.type() == other.type() && says(other.value(), one.value());
+            case List<?> list -> {
+                if (!(all instanceof List<?> more) || more.size() != list.size()) {
+                    yield false;
                 }
+                for (int i = 0; i < list.size(); i++) {
+                    if (!says(more.get(i), list.get(i))) {
+                        yield false;
+                    }
+                }
+                yield true;
             }
-            return true;
-        }
-        return part.equals(all);
+            default -> part.equals(all);
+        };
     }
 
     /** Adds unknown fields to every struct that has more than one field. */

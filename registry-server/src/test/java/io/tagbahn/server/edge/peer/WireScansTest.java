@@ -2,12 +2,10 @@
 package io.tagbahn.server.edge.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.model.Host;
 import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.GroupCount;
 import io.tagbahn.server.protocol.Grouping;
@@ -16,7 +14,6 @@ import io.tagbahn.server.protocol.InstanceGroup;
 import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.thrift.peer.Caller;
-import io.tagbahn.thrift.peer.ServiceCounts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +35,8 @@ final class WireScansTest {
                 new HashCodes(Set.of(2)),
                 new HashCodes(Set.of(3)),
                 new HashCodes(Set.of(4)),
-                new HashCodes(Set.of(5, -6)));
+                new HashCodes(Set.of(5, -6)),
+                new HashCodes(Set.of(7)));
         assertThat(WireScans.filter(new Caller().setFilter(WireScans.toWire(filter))))
                 .contains(filter);
         assertThat(WireScans.filter(new Caller())).isEmpty();
@@ -67,19 +65,7 @@ final class WireScansTest {
                         new GroupCount(new InstanceCounts(1, 0, 0, 0), 0)),
                 OptionalInt.of(9));
 
-        assertThat(WireScans.fromWire(WireScans.toWire(page, Grouping.BY_TAGS), Grouping.BY_TAGS))
-                .isEqualTo(page);
-    }
-
-    @Test
-    void countsByServiceAreNotMistakenForGroups() {
-        ServiceCounts ofEarlierRelease =
-                WireScans.toWire(new CountPage(NODE, Map.of(), OptionalInt.empty()), Grouping.BY_SERVICE);
-
-        assertThatThrownBy(() -> WireScans.fromWire(ofEarlierRelease, Grouping.BY_TAGS))
-                .isInstanceOfSatisfying(
-                        RegistryFault.class,
-                        fault -> assertThat(fault.isUnknownMethod()).isTrue());
+        assertThat(WireScans.fromWire(WireScans.toWire(page, Grouping.BY_TAGS))).isEqualTo(page);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.server.protocol.CopyDigest;
 import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.RecoveryStatus;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.protocol.TransferScope;
@@ -21,24 +22,21 @@ class WireTransferTest {
 
     @ParameterizedTest
     @EnumSource
-    void earlierReleaseSeesAHeldRingOnlyIfItHasEveryEntry(TransferScope.Pass pass) {
-        for (boolean holdsEveryEntry : List.of(true, false)) {
-            TransferScope scope = new TransferScope(pass, OptionalLong.of(7), holdsEveryEntry);
-            Place wire = WirePeer.toWire(ScanCursor.START, scope);
+    void scopeCrossesTheWire(TransferScope.Pass pass) {
+        TransferScope scope = new TransferScope(pass, OptionalLong.of(7));
 
-            assertThat(wire.isSetHeldRing()).isEqualTo(holdsEveryEntry);
-            assertThat(WirePeer.scope(wire)).isEqualTo(scope);
-        }
+        assertThat(WirePeer.scope(WirePeer.toWire(ScanCursor.START, scope))).isEqualTo(scope);
     }
 
     @Test
-    void earlierReleaseAsksForWholeCopies() {
-        assertThat(WirePeer.scope(new Place(0)).pass()).isEqualTo(TransferScope.Pass.ALL);
+    void heldRingOfThePreviousReleaseCountsAsAHeldShare() {
+        assertThat(WirePeer.scope(new Place(0).setHeldRing(7)).heldRing()).hasValue(7);
     }
 
     @Test
     void statusTellsWhetherItsNodeIsMerging() {
-        ReplicaStatus status = new ReplicaStatus(1, true, false, List.of(1L));
+        ReplicaStatus status =
+                new ReplicaStatus(1, true, false, List.of(1L), OptionalLong.empty(), RecoveryStatus.NONE);
 
         assertThat(WirePeer.toWire(status).isSetMerging()).isFalse();
         assertThat(WirePeer.fromWire(WirePeer.toWire(status.withMerging(true))).merging())
@@ -51,7 +49,11 @@ class WireTransferTest {
                 new CopyDigest(new InstanceId("cards-1"), 1, List.of(), OptionalLong.of(0)),
                 new CopyDigest(new InstanceId("cards-2"), 2, List.of(3, -4), OptionalLong.empty()));
         CopyPage page = new CopyPage(
-                new ReplicaStatus(1, true, false, List.of(1L)), List.of(), Optional.empty(), digests, true);
+                new ReplicaStatus(1, true, false, List.of(1L), OptionalLong.empty(), RecoveryStatus.NONE),
+                List.of(),
+                Optional.empty(),
+                digests,
+                true);
 
         assertThat(WirePeer.fromWire(WirePeer.toWire(page))).isEqualTo(page);
     }

@@ -8,6 +8,7 @@ import io.tagbahn.model.Criticality;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.net.LoopTimes;
+import io.tagbahn.net.UnsentResponses;
 import io.tagbahn.rpc.AdmissionHook;
 import io.tagbahn.rpc.EncodedResponse;
 import io.tagbahn.rpc.RpcCall;
@@ -41,7 +42,8 @@ final class AdmissionControllerTest {
     private boolean hasQuota = true;
     private final List<String> asked = new ArrayList<>();
     private final AdmissionController front = front(AdmissionMode.ENFORCE);
-    private final AdmissionHook.PerLoop door = new ThriftAdmission(front).forLoop(new LoopTimes(() -> nowNanos));
+    private final AdmissionHook.PerLoop door =
+            new ThriftAdmission(front, UnsentResponses.unlimited()).forLoop(new LoopTimes(() -> nowNanos));
 
     private AdmissionController front(AdmissionMode mode) {
         return new AdmissionController(
@@ -184,13 +186,14 @@ final class AdmissionControllerTest {
     @Test
     void observeModeAdmitsEverythingAndCountsWouldBeRejections() {
         AdmissionController observing = front(AdmissionMode.OBSERVE);
-        AdmissionHook.PerLoop looking = new ThriftAdmission(observing).forLoop(new LoopTimes(() -> nowNanos));
+        AdmissionHook.PerLoop looking =
+                new ThriftAdmission(observing, UnsentResponses.unlimited()).forLoop(new LoopTimes(() -> nowNanos));
         keepBusy(looking);
         assertThat(looking.reject("tagDiscover", 300 * MILLI, nowNanos)).isEmpty();
         assertThat(observing.counts().counted(AdmissionDecision.LATE, Criticality.NORMAL))
                 .isEqualTo(1);
         AdmissionController off = front(AdmissionMode.OFF);
-        assertThat(new ThriftAdmission(off)
+        assertThat(new ThriftAdmission(off, UnsentResponses.unlimited())
                         .forLoop(new LoopTimes(() -> nowNanos))
                         .reject("tagDiscover", 300 * MILLI, nowNanos))
                 .isEmpty();
@@ -245,32 +248,43 @@ final class AdmissionControllerTest {
     void sheddableCallIsShedFirst() {
         CallContext sheddable = new CallContext().setCriticality(io.tagbahn.thrift.Criticality.SHEDDABLE);
         assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
-        assertThat(new ThriftAdmission(front).admit(sheddable, call()).criticality())
+        assertThat(new ThriftAdmission(front, UnsentResponses.unlimited())
+                        .admit(sheddable, call())
+                        .criticality())
                 .isEqualTo(Criticality.SHEDDABLE);
         overload(door, "watch");
         int refused = 0;
         for (int i = 0; i < 100; i++) {
             assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
             try {
-                new ThriftAdmission(front).admit(sheddable, call());
+                new ThriftAdmission(front, UnsentResponses.unlimited()).admit(sheddable, call());
             } catch (Overloaded e) {
                 refused++;
             }
         }
         assertThat(refused).isGreaterThan(50);
         assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
-        assertThat(new ThriftAdmission(front).admit(null, call()).criticality()).isEqualTo(Criticality.NORMAL);
+        assertThat(new ThriftAdmission(front, UnsentResponses.unlimited())
+                        .admit(null, call())
+                        .criticality())
+                .isEqualTo(Criticality.NORMAL);
     }
 
     @Test
     void exhaustedQuotaDelaysAllButLeaseCalls() {
         CallContext named = new CallContext().setCaller("greedy");
         assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
-        assertThat(new ThriftAdmission(front).admit(named, call()).caller()).contains("greedy");
-        assertThat(new ThriftAdmission(front).admit(null, call()).caller()).isEmpty();
+        assertThat(new ThriftAdmission(front, UnsentResponses.unlimited())
+                        .admit(named, call())
+                        .caller())
+                .contains("greedy");
+        assertThat(new ThriftAdmission(front, UnsentResponses.unlimited())
+                        .admit(null, call())
+                        .caller())
+                .isEmpty();
         assertThat(asked).containsExactly("greedy", "0.0.0.0");
         hasQuota = false;
-        assertThatThrownBy(() -> new ThriftAdmission(front).admit(named, call()))
+        assertThatThrownBy(() -> new ThriftAdmission(front, UnsentResponses.unlimited()).admit(named, call()))
                 .isInstanceOfSatisfying(Overloaded.class, refusal -> {
                     assertThat(refusal.signal()).isEqualTo(Signal.RETRY_AFTER);
                     assertThat(refusal.retryAfter()).isPresent();
@@ -278,14 +292,17 @@ final class AdmissionControllerTest {
         assertThat(front.counts().counted(AdmissionDecision.OVER_QUOTA, Criticality.NORMAL))
                 .isEqualTo(1);
         assertThat(door.reject("heartbeat", 0, nowNanos)).isEmpty();
-        assertThat(new ThriftAdmission(front).admit(named, call()).caller()).contains("greedy");
+        assertThat(new ThriftAdmission(front, UnsentResponses.unlimited())
+                        .admit(named, call())
+                        .caller())
+                .contains("greedy");
     }
 
     @Test
     void quotasIgnoreNamesThatNobodyConfigured() {
         assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
         for (CallerKind kind : CallerKind.values()) {
-            new ThriftAdmission(front)
+            new ThriftAdmission(front, UnsentResponses.unlimited())
                     .admit(new CallContext().setCaller("checkout").setCallerKind(kind), call());
         }
         assertThat(asked).containsExactly("checkout", "0.0.0.0", "0.0.0.0");
@@ -295,12 +312,12 @@ final class AdmissionControllerTest {
     void queueTimeIsDeductedFromTheDeadline() {
         RpcCall call = call();
         nowNanos += 30 * MILLI;
-        assertThat(new ThriftAdmission(front)
+        assertThat(new ThriftAdmission(front, UnsentResponses.unlimited())
                         .admit(new CallContext().setDeadlineMillis(100), call)
                         .deadline())
                 .contains(Duration.ofMillis(70));
         nowNanos += 100 * MILLI;
-        assertThat(new ThriftAdmission(front)
+        assertThat(new ThriftAdmission(front, UnsentResponses.unlimited())
                         .admit(new CallContext().setDeadlineMillis(100), call)
                         .deadline())
                 .contains(Duration.ZERO);
@@ -313,7 +330,7 @@ final class AdmissionControllerTest {
         CallContext claim = new CallContext()
                 .setCriticality(io.tagbahn.thrift.Criticality.CRITICAL)
                 .setDeadlineMillis(1);
-        ThriftAdmission gate = new ThriftAdmission(front);
+        ThriftAdmission gate = new ThriftAdmission(front, UnsentResponses.unlimited());
         RpcCall call = call();
         assertThat(door.reject("watch", 0, nowNanos)).isEmpty();
         nowNanos += 2 * MILLI;

@@ -81,9 +81,16 @@ class NettyProberTest {
         return found(prober, instance(probe, "127.0.0.1", port));
     }
 
+    /** The first handshake in a JVM loads its code for TLS, which takes seconds on a busy machine. */
     private ProbeResult foundByTls(HealthProbe probe, int port) throws Exception {
+        return foundByTls(probe, port, Duration.ofSeconds(8));
+    }
+
+    private ProbeResult foundByTls(HealthProbe probe, int port, Duration timeout) throws Exception {
         Instance instance = instance(probe, "127.0.0.1", port);
-        return found(prober, instance.withCheck(instance.check().orElseThrow().withTls()));
+        return found(
+                prober,
+                instance.withCheck(instance.check().orElseThrow().withTls().withTimeout(timeout)));
     }
 
     /** Starts a server that sends this text on every connection and keeps the connection open. */
@@ -343,7 +350,8 @@ class NettyProberTest {
                 List.of(new HealthProbe.Tcp(), new HealthProbe.Http("/", ""), new HealthProbe.Grpc(""))) {
             assertThat(foundByTls(probe, says(OK)))
                     .isEqualTo(ProbeResult.failed("TLS error: the port does not use TLS"));
-            assertThat(foundByTls(probe, says(""))).isEqualTo(ProbeResult.failed("no response within 700 ms"));
+            assertThat(foundByTls(probe, says(""), Duration.ofMillis(700)))
+                    .isEqualTo(ProbeResult.failed("no response within 700 ms"));
         }
     }
 

@@ -98,14 +98,16 @@ class OntologyServiceTest {
     private CompletionStage<OntologyReceipt> put(Iri iri, String name, OntologyService.Condition condition) {
         String document = "<urn:x:" + name + "> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <urn:x:b> .";
         return service.put(
-                new OntologyPut(
-                        iri,
-                        ByteBuffer.wrap(document.getBytes(StandardCharsets.UTF_8)),
-                        "text/turtle",
-                        Optional.empty(),
-                        ChangeOptions.APPLY),
-                condition,
-                CallContext.NONE.withDeadline(DEADLINE));
+                        new OntologyPut(
+                                iri,
+                                ByteBuffer.wrap(document.getBytes(StandardCharsets.UTF_8)),
+                                "text/turtle",
+                                Optional.empty(),
+                                ChangeOptions.APPLY,
+                                false),
+                        condition,
+                        CallContext.NONE.withDeadline(DEADLINE))
+                .thenApply(ChangeResult::receipt);
     }
 
     private void pass(Duration time) {

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.internal;
+
+import java.io.IOException;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.SocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.util.List;
+import java.util.Optional;
+import org.apache.jena.http.HttpEnv;
+import org.apache.jena.riot.RIOT;
+import org.apache.jena.sys.JenaSystem;
+
+/** Initializes Apache Jena on first use, which takes most of a second. This class itself loads without Jena. */
+public final class Jena {
+
+    private static final String SUPPORTED = "Apache Jena 5.4 to 6.4";
+
+    /** Why Jena cannot be used, if that shows without initializing it. */
+    private static final Optional<Throwable> DEFECT = probe();
+
+    private Jena() {}
+
+    /**
+     * Checks that a supported Jena is on the class path, without initializing it.
+     *
+     * @throws IllegalStateException if there is none; the message names the dependency and the versions
+     */
+    public static void require() {
+        if (DEFECT.isPresent()) {
+            throw unusable(DEFECT.get());
+        }
+    }
+
+    /** Returns the error for a Jena that is missing, or lacks a class or member that this code needs. */
+    public static IllegalStateException unusable(Throwable cause) {
+        String remedy = cause instanceof ClassNotFoundException
+                ? ": add the dependency org.apache.jena:jena-arq, or remove its exclusion from the Tagbahn dependency"
+                : ", but the one on the class path does not fit (" + cause
+                        + "); choose such a version of org.apache.jena:jena-arq";
+        return new IllegalStateException(
+                "reading ontologies and inference in the client need " + SUPPORTED + remedy, cause);
+    }
+
+    /**
+     * Initializes Jena, and changes none of its settings. Later calls do nothing.
+     *
+     * @throws IllegalStateException if Jena is not on the class path
+     */
+    public static void start() {
+        require();
+        Initialized.ensure();
+    }
+
+    /**
+     * Initializes Jena and makes its default HTTP client reject every request in this process. This is a node's second
+     * line of defence; parsing fetches nothing either way. A library must not call it.
+     */
+    public static void startOffline() {
+        start();
+        Offline.ensure();
+    }
+
+    /** Looks for a class of jena-arq and a method that jena-core 5.4 added, because version numbers do not survive repackaging. */
+    private static Optional<Throwable> probe() {
+        ClassLoader loader = Jena.class.getClassLoader();
+        try {
+            Class.forName("org.apache.jena.riot.RIOT", false, loader);
+            Class.forName("org.apache.jena.graph.Node", false, loader).getMethod("isTripleTerm");
+            return Optional.empty();
+        } catch (ReflectiveOperationException | LinkageError e) {
+            return Optional.of(e);
+        }
+    }
+
+    private static final class Initialized {
+
+        static {
+            JenaSystem.init();
+            RIOT.init();
+        }
+
+        static void ensure() {}
+    }
+
+    /** Rejects every request before it connects. */
+    private static final class Offline extends ProxySelector {
+
+        static {
+            HttpEnv.setDftHttpClient(
+                    HttpClient.newBuilder().proxy(new Offline()).build());
+        }
+
+        static void ensure() {}
+
+        @Override
+        public List<Proxy> select(URI uri) {
+            throw new IllegalArgumentException("nothing is fetched: " + uri);
+        }
+
+        @Override
+        public void connectFailed(URI uri, SocketAddress address, IOException e) {
+            throw new IllegalStateException("no connection is ever made", e);
+        }
+    }
+}

@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.internal;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Statement;
+import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.OntologyScope;
+import io.tagbahn.semantics.internal.description.Facts;
+import io.tagbahn.semantics.internal.description.OwnedIri;
+import io.tagbahn.semantics.internal.local.PersistentMap;
+import io.tagbahn.semantics.internal.rules.PredicateSet;
+import io.tagbahn.semantics.internal.rules.RuleTerms;
+import io.tagbahn.semantics.internal.view.Synonyms;
+import io.tagbahn.semantics.internal.view.Versions;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.apache.jena.graph.Graph;
+import org.apache.jena.graph.Triple;
+import org.apache.jena.rdf.model.ModelFactory;
+
+/** Runs a reasoner over one version of the ontologies, together with the tags of a namespace. Immutable and thread-safe. */
+public final class TagReasoner {
+
+    /**
+     * The result of a run. The closure adds the last two lists to the diagnostics of every query.
+     *
+     * @param descriptions the set of the generated IRIs of the providers whose descriptions were read
+     * @param illTyped the plain tags that were left out, because their literals are not valid for their datatypes, or are NaN or infinite
+     * @param incomplete messages about the descriptions that were left out
+     * @param diagnostics other messages, such as those about builtins that failed on a value
+     * @param graph present if the run was asked for it
+     */
+    public record Conclusions(
+            TermClosure closure,
+            PersistentMap<String, String> descriptions,
+            List<String> illTyped,
+            List<String> incomplete,
+            List<String> diagnostics,
+            Optional<FactGraph> graph) {}
+
+    private final ReasonerSetup reasoning;
+    private final List<Ontology> ontologies;
+    private final TermClosure stated;
+    private final RuleTerms terms;
+    private final RegistryHierarchy hierarchy;
+    private final OntologyFacts ontologyFacts;
+    private final PredicateSet queried;
+    private final PredicateSet readsPredicate;
+
+    /** Copies the reasoning's model, if it has one. The reasoner does not run yet. */
+    public TagReasoner(ReasonerSetup reasoning, Collection<Ontology> ontologies, OntologyScope scope) {
+        this.reasoning = reasoning;
+        this.ontologies = reasoning.documents(ontologies);
+        this.stated = TermClosure.withDerived(this.ontologies, scope, ReasonerSetup.Derivation.NONE);
+        this.terms = reasoning.terms();
+        this.hierarchy = new RegistryHierarchy(stated);
+        this.ontologyFacts = new OntologyFacts(reasoning.included(this.ontologies), scope);
+        this.queried = PredicateSet.NONE;
+        this.readsPredicate = predicatesFor(queried);
+    }
+
+    private TagReasoner(TagReasoner original, PredicateSet queried) {
+        this.reasoning = original.reasoning;
+        this.ontologies = original.ontologies;
+        this.stated = original.stated;
+        this.terms = original.terms;
+        this.hierarchy = original.hierarchy;
+        this.ontologyFacts = original.ontologyFacts;
+        this.queried = queried;
+        this.readsPredicate = predicatesFor(queried);
+    }
+
+    private PredicateSet predicatesFor(PredicateSet wanted) {
+        return terms.readUnder(graphs(), reasoning.isRdfs() ? hierarchy.withSources(wanted) : wanted);
+    }
+
+    /** Returns a reasoner whose graph has every statement with one of these predicates, whether stated or concluded. */
+    public TagReasoner querying(PredicateSet predicates) {
+        return new TagReasoner(this, predicates);
+    }
+
+    /** Returns the argument of {@link #querying}. */
+    public PredicateSet queried() {
+        return queried;
+    }
+
+    /** Returns the predicates of the facts that a run reads, for the rules or for the queries. */
+    public PredicateSet predicates() {
+        return readsPredicate;
+    }
+
+    /**
+     * Returns whether a reasoner reads a tag. Tags that state axioms are left out, so that a registration cannot change
+     * the schema.
+     */
+    public static boolean isFact(Tag tag) {
+        return tag instanceof Statement statement && Facts.isFact(statement);
+    }
+
+    /**
+     * Returns whether adding or removing a fact can change the conclusions. Every statement of a description can, because it
+     * decides whether the description is whole.
+     *
+     * @param fact the canonical spelling of a tag that {@linkplain #isFact states a fact}
+     */
+    public boolean reads(String fact) {
+        return readsPredicate.test(FactInput.predicateOf(fact))
+                || OwnedIri.subjectOf(fact).isPresent();
+    }
+
+    /** Returns the closure of the ontologies alone, without any conclusion of the reasoner. */
+    public TermClosure stated() {
+        return stated;
+    }
+
+    /**
+     * Runs the reasoner. Blocks until it finishes or reaches a limit.
+     *
+     * @param facts the canonical spellings of tags that {@linkplain #isFact state facts}
+     * @throws InvalidArgument if a limit is exceeded or a rule fails
+     */
+    public Conclusions conclude(Collection<String> facts, MemoryBudget memory) {
+        return conclude(facts, PersistentMap.empty(), /* withGraph= */ false, memory);
+    }
+
+    /** Like {@link #conclude}, but keeps the graph, for the selectors whose predicates are queried. */
+    public Conclusions concludeWithGraph(Collection<String> facts, MemoryBudget memory) {
+        return conclude(facts, PersistentMap.empty(), /* withGraph= */ true, memory);
+    }
+
+    /** @param parts the statements of each description about its named parts */
+    Conclusions conclude(
+            Collection<String> facts,
+            PersistentMap<String, List<String>> parts,
+            boolean withGraph,
+            MemoryBudget memory) {
+        // A model's graph compares literals by value, so a query's 0.40 matches a tag's canonical 0.4.
+        Optional<Graph> entailed =
+                withGraph ? Optional.of(ModelFactory.createDefaultModel().getGraph()) : Optional.empty();
+        OwnStatements own = new OwnStatements(sharedAmong(facts), parts);
+        FactInput input = new FactInput(facts, this, own);
+        ReasonerSetup.WholeRun run = run(input, facts.size(), memory, entailed.map(graph -> graph::add));
+        ReasonerSetup.Derivation derived = run.derivation();
+        TermClosure closure = compile(
+                derived, input.types(), new TagFacts(input.accepted(), PersistentMap.empty(), input.incomplete()));
+        PersistentMap<String, String> descriptions = PersistentMap.setOf(input.descriptions());
+        return new Conclusions(
+                closure,
+                descriptions,
+                input.illTyped(),
+                input.incomplete(),
+                derived.diagnostics(),
+                entailed.map(run.inference().view())
+                        .map(graph -> new FactGraph(
+                                new FactGraph.Contents(
+                                        graph,
+                                        descriptions,
+                                        new Versions(synonyms()).with(List.of(), input.descriptions(), graph),
+                                        own),
+                                closure,
+                                this,
+                                run.facts())));
+    }
+
+    ReasonerSetup.WholeRun run(FactInput input, int facts, MemoryBudget memory, Optional<Consumer<Triple>> entailed) {
+        try {
+            return reasoning.derive(ontologies, stated.scope(), input, terms, Optional.of(hierarchy), memory, entailed);
+        } catch (InvalidArgument e) {
+            throw withFactCount(e, facts);
+        }
+    }
+
+    static InvalidArgument withFactCount(InvalidArgument failure, int facts) {
+        return new InvalidArgument(failure.field(), failure.reason() + " (tags that state facts: " + facts + ")");
+    }
+
+    TermClosure compile(ReasonerSetup.Derivation derived, List<Axiom> types, TagFacts facts) {
+        return TermClosure.withFacts(ontologies, stated.scope(), derived, types, facts);
+    }
+
+    SharedFacts sharedAmong(Collection<String> facts) {
+        return new SharedFacts(facts, readsPredicate, synonyms());
+    }
+
+    RegistryHierarchy hierarchy() {
+        return hierarchy;
+    }
+
+    /** Other reasoners have their own rules for equivalence. */
+    Synonyms synonyms() {
+        return reasoning.isRdfs() ? hierarchy.synonyms() : Synonyms.NONE;
+    }
+
+    OntologyFacts ontologyFacts() {
+        return ontologyFacts;
+    }
+
+    boolean isInOntology(Triple triple) {
+        return ontologies.stream().anyMatch(ontology -> ontology.graph().contains(triple));
+    }
+
+    ReasonerSetup reasoning() {
+        return reasoning;
+    }
+
+    /** Returns the ontologies that the reasoner reads. */
+    List<Graph> graphs() {
+        return reasoning.included(ontologies).stream().map(Ontology::graph).toList();
+    }
+
+    /** Returns the predicates of the facts and axioms that a rule may read. */
+    Predicate<String> readByRules() {
+        return predicatesFor(PredicateSet.NONE).or(Facts::isSchemaTerm);
+    }
+}

@@ -1,0 +1,509 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.internal;
+
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Match;
+import io.tagbahn.model.Statement;
+import io.tagbahn.model.Tag;
+import io.tagbahn.model.TagWarning;
+import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.OntologyScope;
+import io.tagbahn.text.Sha256;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The compiled subsumption hierarchy of a set of ontologies. {@code Closure} wraps it, and documents the methods that both have.
+ * Immutable and thread-safe.
+ *
+ * <p>Terms are numbered nodes. Each exists in a forward and a swapped form (subject and object exchanged), so inverse
+ * and symmetric properties become equivalences between the two forms. Cycles and equivalences collapse into one class,
+ * and distance counts the steps between classes. Terms and predicates have the same order, except that a predicate does
+ * not match its types.
+ */
+public final class TermClosure {
+
+    private static final int NO_NODE = IntMap.ABSENT;
+
+    private final String version;
+    private final OntologyScope scope;
+    private final Map<Iri, List<String>> warnings;
+    private final boolean hasOntologies;
+    private final Map<String, Integer> nodes;
+    private final List<String> names;
+    private final Set<String> mentioned;
+    private final Set<String> aliases;
+    private final List<Axiom> axioms;
+    private final ReasonerSetup.Derivation derivation;
+    private final Set<Axiom> derived;
+    private final Optional<TagFacts> facts;
+    private final Leaves leaves;
+    private final Hierarchy terms;
+    private final Hierarchy predicates;
+    private final boolean hasSwaps;
+    private final BitSet namedSwapped;
+    private final PlainNames plainNames;
+    private final Segment plainNameTerms;
+    private final Concepts concepts;
+    private final ConceptHistory history;
+    private final Map<String, Set<String>> domains;
+    private final Map<String, Set<String>> ranges;
+
+    /**
+     * Suggests corrections for misspelt terms. A reasoner's closure builds it on first use, because each run makes a
+     * new closure and few of them need suggestions.
+     */
+    private volatile @Nullable TermSuggester suggester;
+
+    private TermClosure(
+            Collection<Ontology> ontologies,
+            OntologyScope scope,
+            ReasonerSetup.Derivation derived,
+            List<Axiom> ofTags,
+            Optional<TagFacts> facts,
+            ConceptHistory history) {
+        this.facts = facts;
+        this.leaves = Leaves.NONE;
+        this.history = history;
+        this.derivation = derived;
+        this.derived = new HashSet<>(derived.axioms());
+        this.names = new ArrayList<>();
+        List<Ontology> ordered = byIri(ontologies);
+        MergedOntologies merged = MergedOntologies.of(ordered, scope);
+        this.mentioned = merged.mentioned();
+        this.nodes = HashMap.newHashMap(mentioned.size());
+        this.aliases = merged.aliases();
+        this.domains = merged.domains();
+        this.ranges = merged.ranges();
+        List<Axiom> allAxioms = new ArrayList<>(derived.axioms());
+        allAxioms.addAll(ofTags);
+        allAxioms.addAll(merged.axioms());
+        // Sorted, so that all nodes with the same documents give the same results and explanations.
+        this.axioms = allAxioms.stream().sorted().distinct().toList();
+        this.warnings = merged.warnings();
+        this.hasOntologies = !ordered.isEmpty();
+        this.scope = scope;
+        this.version = versionOf(ordered, scope);
+        for (Axiom axiom : axioms) {
+            number(axiom.subject());
+            number(axiom.object());
+        }
+        Edges edges = new Edges(axioms, nodes);
+        this.hasSwaps = edges.hasSwaps();
+        this.terms = new Hierarchy(edges.broader(), edges.types());
+        this.predicates = terms.withTypes(edges.noTypes());
+        this.namedSwapped = hasSwaps ? predicates.classesUnder(this::isNamedSwapped) : new BitSet();
+        this.plainNames = new PlainNames(names);
+        this.plainNameTerms = new Segment(this, plainNames.sortedTerms());
+        this.concepts = new Concepts(this, new ConceptTable(this, ordered));
+    }
+
+    private TermClosure(TermClosure other, ConceptHistory history, Leaves leaves, Optional<TagFacts> facts) {
+        this.history = history;
+        this.version = other.version;
+        this.scope = other.scope;
+        this.warnings = other.warnings;
+        this.hasOntologies = other.hasOntologies;
+        this.nodes = other.nodes;
+        this.names = other.names;
+        this.mentioned = other.mentioned;
+        this.aliases = other.aliases;
+        this.axioms = other.axioms;
+        this.derivation = other.derivation;
+        this.derived = other.derived;
+        this.facts = facts;
+        this.leaves = leaves;
+        this.terms = other.terms;
+        this.predicates = other.predicates;
+        this.hasSwaps = other.hasSwaps;
+        this.namedSwapped = other.namedSwapped;
+        this.suggester = other.suggester;
+        this.plainNames = other.plainNames;
+        this.plainNameTerms = other.plainNameTerms.on(this);
+        this.concepts = leaves.equals(other.leaves) ? other.concepts : other.concepts.on(this);
+        this.domains = other.domains;
+        this.ranges = other.ranges;
+    }
+
+    /**
+     * Returns the same closure with another history, so that a change can be tried without being recorded.
+     */
+    public TermClosure withHistory(ConceptHistory other) {
+        return new TermClosure(this, other, leaves, facts);
+    }
+
+    /** Returns the same hierarchy with other descriptions. */
+    TermClosure withDescriptions(Leaves newLeaves, TagFacts newFacts) {
+        return new TermClosure(this, history, newLeaves, Optional.of(newFacts));
+    }
+
+    Leaves leaves() {
+        return leaves;
+    }
+
+    /**
+     * Returns the concepts, with their short names and prefixes.
+     */
+    public Concepts concepts() {
+        return concepts;
+    }
+
+    /**
+     * Returns what earlier closures said. It is shared with them, and affects neither matching nor the version.
+     */
+    public ConceptHistory history() {
+        return history;
+    }
+
+    /**
+     * Returns the service names and plain tags that the ontologies mention.
+     */
+    public PlainNames plainNames() {
+        return plainNames;
+    }
+
+    Segment plainNameTerms() {
+        return plainNameTerms;
+    }
+
+    public Optional<Iri> probablyMeant(Iri unknown) {
+        return suggester().nearest(unknown.value()).map(Iri::new);
+    }
+
+    /** Returns the suggester, building it if necessary. No lock is needed, because all threads build equal ones. */
+    private TermSuggester suggester() {
+        TermSuggester known = suggester;
+        if (known == null) {
+            known = new TermSuggester(
+                    mentioned.stream().filter(term -> !PlainNames.isTerm(term)).toList());
+            suggester = known;
+        }
+        return known;
+    }
+
+    /** Returns the declared domains of a property. */
+    Set<String> domains(String property) {
+        return domains.getOrDefault(property, Set.of());
+    }
+
+    Set<String> ranges(String property) {
+        return ranges.getOrDefault(property, Set.of());
+    }
+
+    public static TermClosure of(Collection<Ontology> ontologies) {
+        return of(ontologies, OntologyScope.EVERYTHING);
+    }
+
+    public static TermClosure of(Collection<Ontology> ontologies, OntologyScope scope) {
+        return of(ontologies, scope, new ConceptHistory());
+    }
+
+    /**
+     * Like {@link #of(Collection, OntologyScope)}, for the first closure of a node. Its successors share the history.
+     */
+    public static TermClosure of(Collection<Ontology> ontologies, OntologyScope scope, ConceptHistory history) {
+        TermClosure closure =
+                new TermClosure(ontologies, scope, ReasonerSetup.Derivation.NONE, List.of(), Optional.empty(), history);
+        closure.suggester(); // now, so that no request to a node waits for it
+        return closure;
+    }
+
+    /**
+     * Compiles the closure that succeeds this one, with the same scope and history.
+     */
+    public TermClosure successor(Collection<Ontology> ontologies) {
+        TermClosure next =
+                new TermClosure(ontologies, scope, ReasonerSetup.Derivation.NONE, List.of(), Optional.empty(), history);
+        next.suggester = suggester()
+                .changed(
+                        next.mentioned::contains,
+                        next.mentioned.stream()
+                                .filter(term -> !mentioned.contains(term) && !PlainNames.isTerm(term))
+                                .toList());
+        return next;
+    }
+
+    /** Adds the axioms that a reasoner derived from the ontologies. They do not change the {@link #version}. */
+    static TermClosure withDerived(
+            Collection<Ontology> ontologies, OntologyScope scope, ReasonerSetup.Derivation derived) {
+        return new TermClosure(ontologies, scope, derived, List.of(), Optional.empty(), new ConceptHistory());
+    }
+
+    /** Like {@link #withDerived}, for a reasoner that has also read tags, which state the given types. */
+    static TermClosure withFacts(
+            Collection<Ontology> ontologies,
+            OntologyScope scope,
+            ReasonerSetup.Derivation derived,
+            List<Axiom> types,
+            TagFacts facts) {
+        return new TermClosure(ontologies, scope, derived, types, Optional.of(facts), new ConceptHistory());
+    }
+
+    ReasonerSetup.Derivation derivation() {
+        return derivation;
+    }
+
+    /** Returns the tags that a reasoner has read, or empty if it reads only ontologies. */
+    Optional<TagFacts> facts() {
+        return facts;
+    }
+
+    public static TermClosure empty() {
+        return of(List.of());
+    }
+
+    public String version() {
+        return version;
+    }
+
+    public OntologyScope scope() {
+        return scope;
+    }
+
+    public List<String> warnings() {
+        return warnings.keySet().stream()
+                .flatMap(ontology -> warningsAbout(ontology).stream().map(warning -> ontology + ": " + warning))
+                .toList();
+    }
+
+    public List<String> warningsAbout(Iri ontology) {
+        return warnings.getOrDefault(ontology, List.of());
+    }
+
+    public List<String> unknownTerms(Tag tag) {
+        return new TagLint(this).unknownTerms(tag);
+    }
+
+    public boolean knows(Iri term) {
+        return mentions(term.value());
+    }
+
+    /**
+     * Like {@link #knows}, for a text that need not be a valid IRI.
+     */
+    public boolean mentions(String term) {
+        return nodes.containsKey(term)
+                || mentioned.contains(term)
+                || leaves.isParent(term)
+                || !leaves.linksOf(term).isEmpty()
+                || Vocabulary.isReserved(term);
+    }
+
+    public boolean isUnder(Iri term, Iri concept) {
+        return isUnder(term.value(), concept.value());
+    }
+
+    boolean isUnder(String term, String concept) {
+        if (term.equals(concept)) {
+            return true;
+        }
+        int lower = node(term);
+        int upper = node(concept);
+        if (lower < 0 || upper < 0) {
+            return !leaves.linksOf(term).isEmpty() && matchedBy(new Iri(term)).contains("<" + concept + ">");
+        }
+        int conceptClass = terms.classOf(upper);
+        int termClass = terms.classOf(lower);
+        return conceptClass == termClass || terms.narrower(conceptClass).distance(termClass) >= 0;
+    }
+
+    /**
+     * Returns whether a term matches the same query terms under another closure, in every position of a tag.
+     */
+    public boolean agreesWith(TermClosure other, Iri term) {
+        return knows(term) == other.knows(term)
+                && matchedBy(term).equals(other.matchedBy(term))
+                && matchedByPredicate(term).equals(other.matchedByPredicate(term));
+    }
+
+    /**
+     * Returns at least the terms about which two closures of a node do not {@linkplain #agreesWith agree}.
+     */
+    public Set<String> mayDisagreeWith(TermClosure other) {
+        Set<String> found = new HierarchyChanges(this, other).terms();
+        found.addAll(new HierarchyChanges(other, this).terms());
+        return found;
+    }
+
+    public boolean coversOthers(Iri term) {
+        int node = node(term);
+        return (node >= 0 && terms.coversOthers(node)) || leaves.isParent(term.value());
+    }
+
+    public boolean answersExchanged(Iri predicate) {
+        int node = node(predicate);
+        return node >= 0 && hasNameSwapped(predicates.classOf(node));
+    }
+
+    public List<TagWarning> warnings(Tag tag) {
+        return new TagLint(this).warnings(tag);
+    }
+
+    public boolean hasOntologies() {
+        return hasOntologies;
+    }
+
+    /** Returns the warning for an unknown term. */
+    String unknown(Iri term) {
+        return "no ontology knows " + term + ": it matches only itself"
+                + probablyMeant(term)
+                        .map(meant -> "; did you mean " + meant + "?")
+                        .orElse("");
+    }
+
+    public List<String> oddities(Ontology ontology) {
+        return OntologyLint.of(this, ontology);
+    }
+
+    /** Returns whether the term is reserved or is the subject of a triple in some document. */
+    boolean defines(String name) {
+        return mentioned.contains(name) || Vocabulary.isReserved(name);
+    }
+
+    /** Returns whether this is a term of schema.org that the ontologies have only with the other scheme. */
+    boolean isAlias(Iri term) {
+        return aliases.contains(term.value());
+    }
+
+    /** Returns the number of axioms, plus that of the terms in them. */
+    int size() {
+        return axioms.size() + names.size();
+    }
+
+    /** Returns a term's node, or -1 if it occurs in no axiom. */
+    int node(Iri term) {
+        return node(term.value());
+    }
+
+    int node(String name) {
+        Integer node = nodes.get(name);
+        return node == null ? NO_NODE : node;
+    }
+
+    /** Returns the terms by node. */
+    List<String> names() {
+        return names;
+    }
+
+    /** Returns the IRIs that occur as subjects. */
+    Set<String> mentioned() {
+        return mentioned;
+    }
+
+    /** Returns the axioms, sorted. */
+    List<Axiom> axioms() {
+        return axioms;
+    }
+
+    Hierarchy terms() {
+        return terms;
+    }
+
+    Hierarchy predicates() {
+        return predicates;
+    }
+
+    /** Returns whether there is any inverse or symmetric property. */
+    boolean hasSwaps() {
+        return hasSwaps;
+    }
+
+    /** Returns a term's node in the predicate hierarchy. */
+    int predicateNode(int node, boolean swapped) {
+        return hasSwaps && swapped ? names.size() + node : node;
+    }
+
+    /**
+     * Returns whether a named predicate is equivalent to, or broader than, the swapped form of the given one.
+     *
+     * @param predicateClass the class of the given predicate's forward form
+     */
+    boolean hasNameSwapped(int predicateClass) {
+        return namedSwapped.get(predicateClass);
+    }
+
+    /** Returns whether a predicate node is the forward form of an IRI. */
+    boolean isNamedForward(int predicateNode) {
+        return predicateNode < names.size() && !Axiom.isBlank(names.get(predicateNode));
+    }
+
+    private boolean isNamedSwapped(int predicateNode) {
+        return predicateNode >= names.size() && isNamedForward(predicateNode - names.size());
+    }
+
+    public Set<String> termsAnswered(Tag tag) {
+        return new AnsweredTerms(this).byTag(tag);
+    }
+
+    public Set<String> termsAnsweredInPlace(Iri term) {
+        return new AnsweredTerms(this).inPlace(term);
+    }
+
+    public static Set<String> termsOf(Tag tag) {
+        if (tag instanceof Iri iri) {
+            return Set.of(iri.ntriples());
+        }
+        Set<String> terms = new HashSet<>();
+        if (tag instanceof Statement statement) {
+            terms.add(statement.subject().ntriples());
+            terms.add(statement.predicate().ntriples());
+            if (statement.object() instanceof Iri object) {
+                terms.add(object.ntriples());
+            }
+        }
+        return Collections.unmodifiableSet(terms);
+    }
+
+    /** Returns the query terms that an advertised term matches: itself, its broader terms and its types. */
+    Set<String> matchedBy(Iri term) {
+        return new AnsweredTerms(this).matchedBy(term);
+    }
+
+    /** Like {@link #matchedBy} for a predicate. Terms that match only when swapped get a marker suffix. */
+    Set<String> matchedByPredicate(Iri term) {
+        return new AnsweredTerms(this).matchedByPredicate(term);
+    }
+
+    /** Formats an axiom as a step of an explanation. */
+    String step(int index) {
+        Axiom axiom = axioms.get(index);
+        String step = axiom.ntriples();
+        if (derived.contains(axiom)) {
+            return step + Match.DERIVED;
+        }
+        return facts.isPresent() && facts.get().contains(step) ? step + Match.TAG : step;
+    }
+
+    private void number(String name) {
+        if (nodes.putIfAbsent(name, names.size()) == null) {
+            names.add(name);
+        }
+    }
+
+    /**
+     * Returns the {@link #version} that a closure would have, without compiling it.
+     */
+    public static String versionOf(Collection<Ontology> ontologies, OntologyScope scope) {
+        StringBuilder set = new StringBuilder(scope.name());
+        for (Ontology ontology : byIri(ontologies)) {
+            set.append('\n').append(ontology.iri().value()).append(' ').append(ontology.contentHash());
+        }
+        return Sha256.of(set.toString()).substring(0, 32);
+    }
+
+    private static List<Ontology> byIri(Collection<Ontology> ontologies) {
+        return ontologies.stream()
+                .sorted(Comparator.comparing(ontology -> ontology.iri().value()))
+                .toList();
+    }
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.internal.description;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Statement;
+import io.tagbahn.model.Tag;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Shows the tags of descriptions with the names that their authors wrote. Tags are in canonical spelling. It loads no class of Jena.
+ */
+public final class DescriptionText {
+
+    /** Also matches literals, so that an IRI within one stays as it is. */
+    private static final Pattern TERM = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|<([^<>\\s]++)>");
+
+    private DescriptionText() {}
+
+    /**
+     * Returns the description among an instance's tags as a Turtle document, or empty if there is none.
+     *
+     * @param prefixes namespaces by prefix, of which the document declares those that it uses
+     */
+    public static Optional<String> turtle(Collection<String> tags, Map<String, String> prefixes) {
+        if (!hasDescription(tags)) {
+            return Optional.empty();
+        }
+        List<Statement> statements = tags.stream()
+                .sorted()
+                .flatMap(tag -> described(tag).stream())
+                .filter(statement -> !Facts.isLinkToOriginal(statement))
+                .toList();
+        return Optional.of(new DescriptionWriter(statements, prefixes).write());
+    }
+
+    /** Returns the tags that {@link #turtle} does not show. */
+    public static List<String> otherTags(Collection<String> tags) {
+        return hasDescription(tags)
+                ? tags.stream().filter(tag -> described(tag).isEmpty()).toList()
+                : List.copyOf(tags);
+    }
+
+    private static boolean hasDescription(Collection<String> tags) {
+        return tags.stream().anyMatch(tag -> OwnedIri.subjectOf(tag).isPresent());
+    }
+
+    /** Parses a tag that a description can have produced. Its shared statements look like any other facts. */
+    private static Optional<Statement> described(String tag) {
+        try {
+            return Tag.parse(tag) instanceof Statement statement
+                            && Facts.isFact(statement)
+                            && (OwnedIri.isOwned(statement.subject())
+                                    || !statement.predicate().equals(Statement.RDF_TYPE))
+                    ? Optional.of(statement)
+                    : Optional.empty();
+        } catch (InvalidArgument e) {
+            return Optional.empty(); // a newer registry may have other kinds of tags
+        }
+    }
+
+    /** Replaces the generated IRIs in a tag or a message, where they are in angle brackets. */
+    public static String withOriginalNames(String text) {
+        if (text.indexOf('~') < 0 && !text.contains(Facts.TYPE.value())) {
+            return text;
+        }
+        return TERM.matcher(text)
+                .replaceAll(term ->
+                        Matcher.quoteReplacement(term.group(1) == null ? term.group() : original(term.group(1))));
+    }
+
+    static String original(String iri) {
+        return iri.equals(Facts.TYPE.value())
+                ? Statement.RDF_TYPE.ntriples()
+                : OwnedIri.parse(iri).map(OwnedIri::original).orElse("<" + iri + ">");
+    }
+}

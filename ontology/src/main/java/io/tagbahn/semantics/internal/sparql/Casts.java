@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.internal.sparql;
+
+import org.apache.jena.sparql.function.FunctionFactory;
+import org.apache.jena.sparql.function.FunctionRegistry;
+import org.jspecify.annotations.Nullable;
+
+/** The functions that a query may call by IRI: only the XSD casts, so that no class is loaded dynamically. */
+final class Casts extends FunctionRegistry {
+
+    /** Jena 6 calls this method instead of {@link #get}. */
+    public @Nullable FunctionFactory getFunctionFactory(String iri) {
+        return get(iri);
+    }
+
+    @Override
+    public @Nullable FunctionFactory get(String iri) {
+        return CheckedQuery.CASTS.contains(iri)
+                ? FunctionRegistry.standardRegistry().get(iri)
+                : null;
+    }
+}

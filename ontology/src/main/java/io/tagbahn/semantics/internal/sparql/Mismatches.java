@@ -1,0 +1,407 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.internal.sparql;
+
+import io.tagbahn.model.Diagnostic;
+import io.tagbahn.semantics.internal.sparql.Watched.Site;
+import io.tagbahn.semantics.internal.sparql.Watched.Verdict;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.jena.datatypes.xsd.XSDDatatype;
+import org.apache.jena.graph.Node;
+import org.apache.jena.graph.NodeFactory;
+import org.apache.jena.sparql.engine.binding.Binding;
+import org.apache.jena.sparql.expr.E_Equals;
+import org.apache.jena.sparql.expr.E_GreaterThan;
+import org.apache.jena.sparql.expr.E_GreaterThanOrEqual;
+import org.apache.jena.sparql.expr.E_LessThan;
+import org.apache.jena.sparql.expr.E_LessThanOrEqual;
+import org.apache.jena.sparql.expr.E_NotEquals;
+import org.apache.jena.sparql.expr.E_NotOneOf;
+import org.apache.jena.sparql.expr.E_OneOf;
+import org.apache.jena.sparql.expr.E_OneOfBase;
+import org.apache.jena.sparql.expr.Expr;
+import org.apache.jena.sparql.expr.ExprEvalException;
+import org.apache.jena.sparql.expr.ExprFunction;
+import org.apache.jena.sparql.expr.ExprFunction1;
+import org.apache.jena.sparql.expr.ExprFunction2;
+import org.apache.jena.sparql.expr.ExprList;
+import org.apache.jena.sparql.expr.ExprNotComparableException;
+import org.apache.jena.sparql.expr.NodeValue;
+import org.apache.jena.sparql.function.FunctionEnv;
+import org.apache.jena.sparql.util.NodeUtils;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notices the comparisons of one run that fail on the kinds of their values. Confined to the query's thread.
+ *
+ * <p>An order such as {@code <} fails if ARQ cannot compare the values. An equality of different kinds is often meant to be false, so
+ * it counts only between a date and a time, or between a value and the string that spells it.
+ */
+final class Mismatches {
+
+    private static final Set<Class<?>> ORDERS =
+            Set.of(E_LessThan.class, E_LessThanOrEqual.class, E_GreaterThan.class, E_GreaterThanOrEqual.class);
+
+    private static final Pattern DATE =
+            Pattern.compile("\\d{4}-\\d\\d-\\d\\d(T\\d\\d:\\d\\d:\\d\\d(?:\\.\\d+)?)?(?:Z|[+-]\\d\\d:\\d\\d)?");
+
+    /** Any plan finds the same least one. */
+    private static final Comparator<Mismatch> ORDER = Comparator.comparing(Mismatch::condition)
+            .thenComparing(Mismatch::provider)
+            .thenComparing(Mismatch::kinds);
+
+    /**
+     * A comparison that has failed.
+     *
+     * @param kinds the kinds of its values, followed by advice
+     * @param provider the IRI of the row's provider, or empty
+     */
+    record Mismatch(String condition, String kinds, String provider) {}
+
+    /** What the comparisons of one evaluation of a watched expression have met. */
+    private static final class Findings {
+        /** The kinds that an order could not compare. */
+        @Nullable
+        String incomparable;
+
+        /** The kinds that made {@code =} or {@code IN} false. */
+        @Nullable
+        String missed;
+
+        /** The kinds that made {@code !=} or {@code NOT IN} true. */
+        @Nullable
+        String admitted;
+
+        /** A mismatch within {@code EXISTS}. */
+        @Nullable
+        Mismatch nested;
+    }
+
+    private BiConsumer<Mismatch, Binding> outerRows = (mismatch, row) -> report(mismatch);
+    private @Nullable Mismatch least;
+    private @Nullable Findings findings;
+    private int depth;
+
+    /** Whether a condition has let a row pass because of a mismatch. Until then, no verdict has anything to do. */
+    private boolean hasPassed;
+
+    static boolean isComparison(Expr expression) {
+        return ORDERS.contains(expression.getClass())
+                || expression instanceof E_Equals
+                || expression instanceof E_NotEquals
+                || expression instanceof E_OneOfBase;
+    }
+
+    /** Returns the number, boolean, date or time that a string spells. */
+    static Optional<Node> spelledBy(String text) {
+        if (SortKey.spellsDecimal(text)) {
+            return Optional.of(NodeFactory.createLiteralDT(text, XSDDatatype.XSDdecimal));
+        } else if (text.equals("true") || text.equals("false")) {
+            return Optional.of(NodeFactory.createLiteralDT(text, XSDDatatype.XSDboolean));
+        }
+        Matcher date = DATE.matcher(text);
+        return date.matches()
+                ? Optional.of(NodeFactory.createLiteralDT(
+                        text, date.group(1) == null ? XSDDatatype.XSDdate : XSDDatatype.XSDdateTime))
+                : Optional.empty();
+    }
+
+    private static boolean isNearMiss(NodeValue one, NodeValue other) {
+        if (one.isString()) {
+            return (other.isNumber() || other.isBoolean() || other.hasDateTime())
+                    && NodeUtils.isSimpleString(one.asNode())
+                    && spelledBy(one.getString())
+                            .filter(term ->
+                                    term.getLiteral().sameValueAs(other.asNode().getLiteral()))
+                            .isPresent();
+        }
+        return one.isDate() && other.isDateTime();
+    }
+
+    private static String kindsOf(NodeValue one, NodeValue other) {
+        String first = SortKey.kindOf(one);
+        String second = SortKey.kindOf(other);
+        return first + " with " + (first.equals(second) ? "one of another type or language" : second) + "; "
+                + conversionOf(one, other)
+                        .or(() -> conversionOf(other, one))
+                        .orElse("correct the facts or the query's value, or add a FILTER such as isNumeric");
+    }
+
+    /** Returns the advice to cast a value, if that makes it comparable with the other one. */
+    private static Optional<String> conversionOf(NodeValue value, NodeValue other) {
+        if (value.isString() && other.isNumber() && SortKey.spellsDecimal(value.getString())) {
+            return Optional.of("convert the string, as in xsd:decimal(?x)");
+        }
+        return value.isDate() && other.isDateTime()
+                ? Optional.of("convert the date, as in xsd:dateTime(?x)")
+                : Optional.empty();
+    }
+
+    /** Hands the mismatches of the outer filter to a consumer, with their rows, instead of reporting them. */
+    void divertOuterRows(BiConsumer<Mismatch, Binding> consumer) {
+        outerRows = consumer;
+    }
+
+    void report(Mismatch mismatch) {
+        if (depth > 0) {
+            Findings enclosing = findings();
+            enclosing.nested = lesser(enclosing.nested, mismatch);
+        } else {
+            least = lesser(least, mismatch);
+        }
+    }
+
+    private static Mismatch lesser(@Nullable Mismatch one, Mismatch other) {
+        return one == null || ORDER.compare(other, one) < 0 ? other : one;
+    }
+
+    private Findings findings() {
+        if (findings == null) {
+            findings = new Findings();
+        }
+        return findings;
+    }
+
+    boolean hasPassed() {
+        return hasPassed;
+    }
+
+    Optional<Diagnostic> diagnostic() {
+        return Optional.ofNullable(least).map(mismatch -> {
+            String problem = "the condition " + mismatch.condition + " compares " + mismatch.kinds;
+            return mismatch.provider.isEmpty()
+                    ? Diagnostic.doubtful(mismatch.condition, problem)
+                    : SortKeyKinds.aboutRow(mismatch.provider, problem);
+        });
+    }
+
+    /** Connects the marks of one plan with these mismatches. */
+    final class Watcher {
+        private final Map<Site, Check> checks = new HashMap<>();
+
+        /** @param argument the mark's argument, after it was metered */
+        Expr watch(Watched mark, Expr argument) {
+            Check check = new Check(observe(argument, mark.isDeep), mark);
+            checks.put(mark.site, check);
+            return check;
+        }
+
+        Expr watch(Verdict verdict) {
+            return new ExprFunction1(NodeValue.TRUE, "verdict") {
+                @Override
+                protected NodeValue evalSpecial(Binding row, FunctionEnv environment) {
+                    return NodeValue.booleanReturn(!hasPassed || judge(verdict, row, environment));
+                }
+
+                @Override
+                public NodeValue eval(NodeValue unused) {
+                    throw new IllegalStateException("a verdict needs its row");
+                }
+
+                @Override
+                public Expr copy(Expr unused) {
+                    return this;
+                }
+            };
+        }
+
+        /** Returns whether a row that has passed some watched conditions meets them, and reports its mismatches. */
+        boolean judge(Verdict verdict, Binding row, FunctionEnv environment) {
+            boolean isMet = true;
+            for (Site site : verdict.sites) {
+                Check check = checks.get(site); // a lookup may have replaced the condition
+                if (check != null) {
+                    isMet &= check.isMet(row, environment);
+                    Mismatch mismatch = check.mismatch;
+                    if (mismatch != null && verdict.isOuter) {
+                        outerRows.accept(mismatch, row);
+                    } else if (mismatch != null) {
+                        report(mismatch);
+                    }
+                }
+            }
+            return isMet;
+        }
+    }
+
+    private Expr observe(Expr expression, boolean isDeep) {
+        if (!(expression instanceof ExprFunction call)
+                || call.numArgs() == 0
+                || !(isDeep || Comparisons.isOperator(call) || call instanceof MeteredValues.Metered)) {
+            return expression;
+        }
+        List<Expr> arguments = new ArrayList<>(call.numArgs());
+        for (Expr argument : call.getArgs()) {
+            arguments.add(observe(argument, isDeep));
+        }
+        if (call instanceof E_OneOfBase) {
+            return new Membership(new ExprList(arguments), call instanceof E_NotOneOf);
+        }
+        return isComparison(call)
+                ? new Comparison((ExprFunction2) call, arguments.get(0), arguments.get(1))
+                : Expressions.withArguments(call, arguments);
+    }
+
+    /** Evaluates a watched expression. */
+    private final class Check extends ExprFunction1 {
+        private final Watched mark;
+
+        /** The mismatch that decided the last evaluation. */
+        private @Nullable Mismatch mismatch;
+
+        Check(Expr observed, Watched mark) {
+            super(observed, "checked");
+            this.mark = mark;
+        }
+
+        @Override
+        protected NodeValue evalSpecial(Binding row, FunctionEnv environment) {
+            if (mark.site.isCondition) {
+                boolean isMet = isMet(row, environment);
+                hasPassed |= mismatch != null;
+                return NodeValue.booleanReturn(isMet || mismatch != null);
+            }
+            try {
+                return valueOf(row, environment);
+            } finally {
+                if (mismatch != null) {
+                    report(mismatch);
+                }
+            }
+        }
+
+        boolean isMet(Binding row, FunctionEnv environment) {
+            try {
+                return valueOf(row, environment).isSatisfied(row, environment);
+            } catch (ExprEvalException e) {
+                return false;
+            }
+        }
+
+        private NodeValue valueOf(Binding row, FunctionEnv environment) {
+            Findings enclosing = findings;
+            findings = null;
+            depth++;
+            NodeValue value = null;
+            try {
+                value = getArg().eval(row, environment);
+                return value;
+            } finally {
+                depth--;
+                mismatch = findings == null ? null : decisive(findings, value, row);
+                findings = enclosing;
+            }
+        }
+
+        /** A mismatch does not count if the rest of the expression has made up for it. */
+        private @Nullable Mismatch decisive(Findings met, @Nullable NodeValue value, Binding row) {
+            String kinds = value == null && met.incomparable != null
+                    ? met.incomparable
+                    : NodeValue.TRUE.equals(value) ? met.admitted : met.missed;
+            if (kinds == null) {
+                return mark.isDeep ? met.nested : null;
+            }
+            Node provider = row.get(ProviderQuery.PROVIDER);
+            return new Mismatch(mark.site.text, kinds, provider != null && provider.isURI() ? provider.getURI() : "");
+        }
+
+        @Override
+        public NodeValue eval(NodeValue value) {
+            return value;
+        }
+
+        @Override
+        public Expr copy(Expr observed) {
+            return new Check(observed, mark);
+        }
+    }
+
+    private void noteUnequal(NodeValue one, NodeValue other, boolean isNegated) {
+        if (isNearMiss(one, other) || isNearMiss(other, one)) {
+            if (isNegated) {
+                findings().admitted = kindsOf(one, other);
+            } else {
+                findings().missed = kindsOf(one, other);
+            }
+        }
+    }
+
+    private final class Comparison extends ExprFunction2 {
+        private final ExprFunction2 operator;
+        private final boolean isOrder;
+
+        Comparison(ExprFunction2 operator, Expr one, Expr other) {
+            super(one, other, "compared");
+            this.operator = operator;
+            this.isOrder = ORDERS.contains(operator.getClass());
+        }
+
+        @Override
+        public NodeValue eval(NodeValue one, NodeValue other) {
+            try {
+                NodeValue result = operator.eval(one, other);
+                if (!isOrder && result.getBoolean() == (operator instanceof E_NotEquals)) {
+                    noteUnequal(one, other, result.getBoolean());
+                }
+                return result;
+            } catch (ExprNotComparableException e) {
+                if (isOrder) {
+                    findings().incomparable = kindsOf(one, other);
+                }
+                throw e;
+            }
+        }
+
+        @Override
+        public Expr copy(Expr one, Expr other) {
+            return new Comparison(operator, one, other);
+        }
+    }
+
+    /** {@code IN} or {@code NOT IN}. */
+    private final class Membership extends E_OneOf {
+        private final boolean isNegated;
+
+        Membership(ExprList arguments, boolean isNegated) {
+            super(arguments);
+            this.isNegated = isNegated;
+        }
+
+        @Override
+        public NodeValue evalSpecial(Binding row, FunctionEnv environment) {
+            NodeValue value = getLHS().eval(row, environment);
+            List<NodeValue> others = new ArrayList<>(0);
+            ExprEvalException error = null;
+            for (Expr element : getRHS()) {
+                try {
+                    NodeValue other = element.eval(row, environment);
+                    if (NodeValue.sameValueAs(value, other)) {
+                        return NodeValue.booleanReturn(!isNegated);
+                    } else if (value.getValueSpace() != other.getValueSpace()) {
+                        others.add(other);
+                    }
+                } catch (ExprEvalException e) {
+                    error = e;
+                }
+            }
+            others.forEach(other -> noteUnequal(value, other, isNegated));
+            if (error != null) {
+                throw error;
+            }
+            return NodeValue.booleanReturn(isNegated);
+        }
+
+        @Override
+        public Expr copy(ExprList arguments) {
+            return new Membership(arguments, isNegated);
+        }
+    }
+}

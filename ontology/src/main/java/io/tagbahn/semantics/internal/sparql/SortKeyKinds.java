@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.internal.sparql;
+
+import io.tagbahn.model.Diagnostic;
+import io.tagbahn.semantics.internal.description.OwnedIri;
+import io.tagbahn.semantics.internal.sparql.RowOrder.Group;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Notices that a sort key has failed for a provider, or has several kinds of value. */
+final class SortKeyKinds {
+
+    static final String NUMBER = "a number";
+    static final String ERROR = "an error";
+
+    private SortKeyKinds() {}
+
+    /**
+     * Names one provider for each kind but the expected one, which is a number if there is any, and else the most frequent.
+     *
+     * @param key the position of the key
+     */
+    static List<Diagnostic> warnings(String text, int key, List<Group> groups) {
+        Map<String, Integer> rowsByKind = new TreeMap<>();
+        for (Group group : groups) {
+            if (group.key().get(key).tier() != SortKey.Tier.UNBOUND) {
+                rowsByKind.merge(group.key().get(key).kind(), group.rows().size(), Integer::sum);
+            }
+        }
+        Optional<String> expected = rowsByKind.containsKey(NUMBER)
+                ? Optional.of(NUMBER)
+                : rowsByKind.entrySet().stream()
+                        .filter(kind -> !kind.getKey().equals(ERROR))
+                        .max(Map.Entry.comparingByValue())
+                        .map(Map.Entry::getKey);
+        expected.ifPresent(rowsByKind::remove);
+        List<Diagnostic> warnings = new ArrayList<>();
+        for (String kind : rowsByKind.keySet()) {
+            String first = groups.stream()
+                    .filter(group -> group.key().get(key).tier() != SortKey.Tier.UNBOUND
+                            && group.key().get(key).kind().equals(kind))
+                    .flatMap(group -> group.rows().stream())
+                    .map(row -> row.provider().toString())
+                    .min(Comparator.naturalOrder())
+                    .orElseThrow();
+            warnings.add(aboutRow(
+                    first,
+                    "the sort key " + text + " is " + kind
+                            + expected.map(usual -> ", where others have " + usual)
+                                    .orElse("")
+                            + ", so the row is not ranked by value; correct the facts, or add a FILTER such as isNumeric"
+                            + (kind.equals(ERROR) ? "; to calculate with a string, write xsd:decimal(?x)" : "")));
+        }
+        return warnings;
+    }
+
+    /** Names the provider only as the place of a problem, because a row can have the values of others. */
+    static Diagnostic aboutRow(String provider, String problem) {
+        String name = nameOf(provider);
+        return Diagnostic.doubtful(name, "in a row for '" + name + "', " + problem);
+    }
+
+    /** Returns the IRI that a provider's description gives it, if there is one. */
+    private static String nameOf(String iri) {
+        return OwnedIri.parse(iri)
+                .map(OwnedIri::originalProvider)
+                .filter(original -> !OwnedIri.isUnnamed(original))
+                .orElse(iri);
+    }
+}

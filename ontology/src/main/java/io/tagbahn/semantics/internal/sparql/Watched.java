@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.internal.sparql;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.apache.jena.shared.PrefixMapping;
+import org.apache.jena.sparql.algebra.Op;
+import org.apache.jena.sparql.algebra.TransformCopy;
+import org.apache.jena.sparql.algebra.Transformer;
+import org.apache.jena.sparql.algebra.op.OpExtend;
+import org.apache.jena.sparql.algebra.op.OpFilter;
+import org.apache.jena.sparql.algebra.op.OpLeftJoin;
+import org.apache.jena.sparql.core.VarExprList;
+import org.apache.jena.sparql.expr.Expr;
+import org.apache.jena.sparql.expr.ExprFunction;
+import org.apache.jena.sparql.expr.ExprFunction0;
+import org.apache.jena.sparql.expr.ExprFunction1;
+import org.apache.jena.sparql.expr.ExprFunctionOp;
+import org.apache.jena.sparql.expr.ExprList;
+import org.apache.jena.sparql.expr.NodeValue;
+import org.apache.jena.sparql.function.FunctionEnv;
+import org.apache.jena.sparql.serializer.SerializationContext;
+import org.apache.jena.sparql.util.ExprUtils;
+
+/**
+ * Marks an expression whose comparisons {@link Mismatches} watches. Until then, it has the value of its argument.
+ *
+ * <p>A watched condition lets a row pass if it has a mismatch, and the {@link Verdict} at the filter's written place decides. So
+ * only the rows that meet all other conditions and patterns get a diagnostic, however early the optimizer tests the condition.
+ */
+final class Watched extends ExprFunction1 {
+
+    private static final int TEXT_CHARS_MAX = 100;
+
+    /**
+     * A watched expression of a query. It keeps its identity when the expression is copied.
+     */
+    static final class Site {
+        /** The expression as the query has it, so without any bound value. */
+        final String text;
+
+        final boolean isCondition;
+
+        Site(String text, boolean isCondition) {
+            this.text = text;
+            this.isCondition = isCondition;
+        }
+    }
+
+    final Site site;
+
+    /** Whether comparisons within other functions are watched too. */
+    final boolean isDeep;
+
+    Watched(Expr expression, Site site, boolean isDeep) {
+        super(expression, "watched");
+        this.site = site;
+        this.isDeep = isDeep;
+    }
+
+    @Override
+    public NodeValue eval(NodeValue value) {
+        return value;
+    }
+
+    @Override
+    public Expr copy(Expr expression) {
+        return new Watched(expression, site, isDeep);
+    }
+
+    /** The last condition of a filter, which rejects the rows that its watched conditions have let pass. */
+    static final class Verdict extends ExprFunction0 {
+        final List<Site> sites;
+
+        /** Whether the filter is the outer one, whose rows have the operands of the {@link Comparisons}. */
+        final boolean isOuter;
+
+        Verdict(List<Site> sites, boolean isOuter) {
+            super("verdict");
+            this.sites = sites;
+            this.isOuter = isOuter;
+        }
+
+        @Override
+        public NodeValue eval(FunctionEnv environment) {
+            return NodeValue.TRUE;
+        }
+
+        @Override
+        public Expr copy() {
+            return this;
+        }
+    }
+
+    /** Marks each condition and assignment that has a comparison. */
+    static Op all(Op rows, PrefixMapping prefixes) {
+        return Transformer.transform(new Marker(new SerializationContext(prefixes)), rows);
+    }
+
+    private static final class Marker extends TransformCopy {
+        private final SerializationContext names;
+
+        Marker(SerializationContext names) {
+            this.names = names;
+        }
+
+        @Override
+        public Op transform(OpFilter filter, Op rows) {
+            return OpFilter.filterDirect(watch(filter.getExprs()), rows);
+        }
+
+        @Override
+        public Op transform(OpLeftJoin optional, Op left, Op right) {
+            ExprList conditions = optional.getExprs();
+            return OpLeftJoin.createLeftJoin(left, right, conditions == null ? null : watch(conditions));
+        }
+
+        @Override
+        public Op transform(OpExtend bind, Op rows) {
+            VarExprList assignments = new VarExprList();
+            bind.getVarExprList().forEachExpr((variable, value) -> assignments.add(variable, watch(value, false)));
+            return OpExtend.create(rows, assignments);
+        }
+
+        /** ARQ's transformer merges nested filters, so some conditions may be marked already. */
+        private ExprList watch(ExprList filter) {
+            ExprList conditions = new ExprList();
+            List<Site> sites = new ArrayList<>();
+            for (Expr conjunct : ExprList.splitConjunction(filter)) {
+                Expr condition = conjunct instanceof Watched ? conjunct : watch(conjunct, true);
+                if (condition instanceof Watched watched) {
+                    sites.add(watched.site);
+                }
+                if (!(condition instanceof Verdict)) {
+                    conditions.add(condition);
+                }
+            }
+            if (!sites.isEmpty()) {
+                conditions.add(new Verdict(sites, false));
+            }
+            return conditions;
+        }
+
+        private Expr watch(Expr expression, boolean isCondition) {
+            boolean hasExists = contains(expression, ExprFunctionOp.class::isInstance);
+            if (!hasExists && !contains(expression, Mismatches::isComparison)) {
+                return expression;
+            }
+            String text = hasExists ? "with EXISTS" : format(expression);
+            return new Watched(expression, new Site(text, isCondition), true);
+        }
+
+        private static boolean contains(Expr expression, Predicate<Expr> test) {
+            return test.test(expression)
+                    || (expression instanceof ExprFunction call
+                            && call.getArgs().stream().anyMatch(argument -> contains(argument, test)));
+        }
+
+        private String format(Expr expression) {
+            String text = ExprUtils.fmtSPARQL(new ExprList(expression), names)
+                    .strip()
+                    .replaceAll("\\?\\.\\d+", "(aggregate)");
+            text = text.startsWith("( ") ? text.substring(2, text.length() - 2) : text;
+            return text.length() <= TEXT_CHARS_MAX ? text : text.substring(0, TEXT_CHARS_MAX) + "...";
+        }
+    }
+}

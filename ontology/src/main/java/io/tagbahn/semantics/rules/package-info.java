@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Static analysis of Jena rules: which of them are the standard ones, and which predicates the others read and conclude. */
-@NullMarked
-package io.tagbahn.semantics.rules;
-
-import org.jspecify.annotations.NullMarked;

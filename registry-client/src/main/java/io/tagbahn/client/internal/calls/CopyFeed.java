@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.calls;
+
+import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.client.internal.hosts.HostRetention.Policy;
+import io.tagbahn.client.internal.hosts.RefusedHosts;
+import io.tagbahn.client.internal.runtime.CopyEngine;
+import io.tagbahn.client.internal.runtime.Subscription;
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.Instance;
+import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.SparqlSelector;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+
+/** The feed of a caller over a copy. It follows the caller's own query if that is complete, and the candidates of a selector. */
+public final class CopyFeed implements HostFeed {
+
+    private final CopyEngine copy;
+    private final Duration gracePeriod;
+    private final TermWarningLog warningLog;
+    private final CompletableFuture<Void> ready = new CompletableFuture<>();
+    /** Completes when the query has also run once. */
+    private final CompletableFuture<Optional<CopyEngine.Selection>> warm;
+
+    private final Optional<Subscription> candidates;
+    private final Optional<HostFeed> own;
+
+    public CopyFeed(CopyEngine copy, HostQuery query, Duration gracePeriod) {
+        this(
+                copy,
+                query,
+                gracePeriod,
+                /* followsQuery= */ !(query instanceof SparqlSelector selector) || selector.isComplete());
+    }
+
+    /** @param followsQuery false if every call brings values */
+    CopyFeed(CopyEngine copy, HostQuery query, Duration gracePeriod, boolean followsQuery) {
+        this.copy = copy;
+        this.gracePeriod = gracePeriod;
+        if (query instanceof SparqlSelector selector) {
+            this.warningLog = new TermWarningLog(selector);
+            this.warm = ready.thenCompose(done -> copy.warmUp(selector));
+            this.candidates = Optional.of(copy.followCandidates(selector, gracePeriod, ready));
+        } else {
+            this.warningLog = new TermWarningLog();
+            this.candidates = Optional.empty();
+            this.warm = CompletableFuture.completedFuture(Optional.empty());
+            ready.complete(null);
+        }
+        this.own = followsQuery ? Optional.of(follow(query, () -> true)) : Optional.empty();
+    }
+
+    /** Completes with the first run of the selector, in which any missing values are placeholders. */
+    CompletableFuture<Optional<CopyEngine.Selection>> firstRun() {
+        return warm;
+    }
+
+    @Override
+    public CompletableFuture<Optional<CopyEngine.Selection>> selectOnce(SparqlSelector selector, Destination.Use use) {
+        if (use == Destination.Use.FIRST && !copy.isFirstUse(selector)) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        CopyEngine.Waiter waiter = switch (use) {
+            case FIRST, RETRY -> CopyEngine.Waiter.CALL;
+            case WAIT -> CopyEngine.Waiter.CALL_WITHOUT_HOST;
+            case NEW -> CopyEngine.Waiter.CALL_WITH_NEW_VALUES;
+        };
+        CompletableFuture<Optional<CopyEngine.Selection>> query = copy.selectOnce(selector, gracePeriod, waiter);
+        return Futures.cancelling(query, query.thenApply(once -> {
+            once.ifPresent(found -> warningLog.report(
+                    new CallTarget.Selected(selector), found.answer().diagnostics()));
+            return once;
+        }));
+    }
+
+    @Override
+    public void ownQueryCalled() {
+        warningLog.templateCalled();
+    }
+
+    @Override
+    public boolean lists(Instance host) {
+        return copy.lists(host);
+    }
+
+    @Override
+    public boolean isCatchingUp(long nanos) {
+        return own.filter(feed -> feed.isCatchingUp(nanos)).isPresent();
+    }
+
+    @Override
+    public void requireRunnable(SparqlSelector selector) {
+        copy.requireRunnable(selector);
+    }
+
+    @Override
+    public HostFeed follow(HostQuery query, BooleanSupplier isInUse) {
+        return new RegistryFeed(
+                new RegistryFeed.CopySource(copy, query, isInUse), Policy.CALLS, gracePeriod, warningLog);
+    }
+
+    @Override
+    public boolean awaitReady(Duration timeout) throws InterruptedException {
+        if (!copy.awaitReady(timeout)) {
+            return false;
+        }
+        try {
+            warm.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("the ready future never fails", e);
+        }
+    }
+
+    @Override
+    public RefusedHosts refusedHosts() {
+        return copy.client().refusedHosts();
+    }
+
+    @Override
+    public boolean isReady() {
+        return ready.isDone();
+    }
+
+    @Override
+    public void start(Sink sink) {
+        own.ifPresent(feed -> feed.start(sink));
+    }
+
+    @Override
+    public void close() {
+        own.ifPresent(HostFeed::close);
+        candidates.ifPresent(Subscription::close);
+    }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.calls;
+
+import io.tagbahn.client.internal.hosts.RefusedHosts;
+import io.tagbahn.client.internal.runtime.CopyEngine;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.SparqlSelector;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/** Supplies the current host list and every change, until it is closed. */
+public interface HostFeed extends AutoCloseable {
+
+    /** Receives host lists. */
+    @FunctionalInterface
+    interface Sink {
+        void listed(HostList list);
+
+        /** Called when a request to the registry fails. */
+        default void unavailable(RegistryException why) {}
+
+        /** Called when the registry client has been closed, so that no list will follow. */
+        default void ended(RegistryException why) {}
+    }
+
+    /** @throws InvalidArgument if {@link #follow} cannot follow the selector */
+    default void requireRunnable(SparqlSelector selector) {
+        throw new InvalidArgument(
+                "selector",
+                "this caller cannot run a selector; create it with Caller.of(registry, selector) or Caller.of(copy, selector)");
+    }
+
+    /**
+     * Selects the hosts for the values of one call, without following them. The result is empty if they need {@link #follow}.
+     *
+     * @param use any but the first is no further use of the values
+     */
+    default CompletableFuture<Optional<CopyEngine.Selection>> selectOnce(SparqlSelector selector, Destination.Use use) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /** Returns those hosts of a result of {@link #selectOnce} that calls can use. */
+    default HostList usable(HostList list) {
+        return list;
+    }
+
+    /** Called for each call that brings no values. */
+    default void ownQueryCalled() {}
+
+    /** Returns whether {@link #selectOnce} could still select a host. */
+    default boolean lists(Instance host) {
+        return false;
+    }
+
+    /** Returns whether a copy had heard of changes by this time that have not reached the sink yet. */
+    default boolean isCatchingUp(long nanos) {
+        return false;
+    }
+
+    /** Returns whether what {@link #awaitReady} waits for has arrived. */
+    default boolean isReady() {
+        return true;
+    }
+
+    /** Returns a new feed for the selector of a call, which {@link #requireRunnable} has accepted. */
+    default HostFeed follow(HostQuery query, BooleanSupplier isInUse) {
+        throw new IllegalStateException("cannot follow " + query);
+    }
+
+    /**
+     * Waits for what calls need apart from the feed's own first list.
+     *
+     * @return false if the wait timed out
+     */
+    default boolean awaitReady(Duration timeout) throws InterruptedException {
+        return true;
+    }
+
+    default RefusedHosts refusedHosts() {
+        return RefusedHosts.NONE;
+    }
+
+    /** Starts the feed. Call it only once. */
+    void start(Sink sink);
+
+    @Override
+    void close();
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.calls;
+
+import io.tagbahn.client.internal.runtime.CopyEngine;
+import io.tagbahn.model.Diagnostics;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Unreachable;
+import io.tagbahn.semantics.SparqlSelector;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The status of a selector whose values come with each call. A run without those values checks its terms. Thread-safe. */
+final class TemplateStatus implements FeedStatus {
+
+    private final CopyEngine copy;
+    private final SparqlSelector template;
+    private final CompletableFuture<Void> first;
+    private volatile Optional<CopyEngine.Selection> checked = Optional.empty();
+    private CompletableFuture<Void> check;
+
+    TemplateStatus(
+            CopyEngine copy, SparqlSelector template, CompletableFuture<Optional<CopyEngine.Selection>> firstRun) {
+        this.copy = copy;
+        this.template = template;
+        this.first = firstRun.thenAccept(found -> checked = found);
+        this.check = first;
+    }
+
+    @Override
+    public boolean isListed() {
+        return first.isDone();
+    }
+
+    @Override
+    public boolean mayBeIncomplete() {
+        return checked.filter(found -> found.answer().mayBeIncomplete()).isPresent();
+    }
+
+    @Override
+    public Optional<RegistryException> error() {
+        return copy.refusal()
+                .or(() -> isListed()
+                        ? Optional.empty()
+                        : Optional.of(new Unreachable("the descriptions have not arrived")));
+    }
+
+    /** Returns the warnings of the last check, and starts another if the copy has changed. */
+    @Override
+    public synchronized List<String> termWarnings() {
+        if (check.isDone()
+                && checked.map(found -> found.isOutdated().getAsBoolean()).orElse(true)) {
+            check = copy.warmUp(template).thenAccept(found -> checked = found);
+        }
+        List<String> diagnostics =
+                checked.map(found -> found.answer().diagnostics()).orElse(List.of());
+        return Diagnostics.ofEntries(Diagnostics.from(diagnostics).termWarnings().entries().stream()
+                .filter(warning -> template.terms().contains(warning.term()))
+                .toList());
+    }
+}

@@ -1,0 +1,437 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.runtime;
+
+import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.client.internal.inference.Lag;
+import io.tagbahn.client.internal.inference.LiveQuery;
+import io.tagbahn.client.internal.inference.NamespaceTags;
+import io.tagbahn.client.internal.inference.NewValues;
+import io.tagbahn.client.internal.inference.OntologySource;
+import io.tagbahn.client.internal.inference.OwnerThread;
+import io.tagbahn.client.internal.inference.QueryCache;
+import io.tagbahn.client.internal.inference.QueryQueue.Urgency;
+import io.tagbahn.client.internal.inference.QueryReports;
+import io.tagbahn.client.internal.inference.RecentValues;
+import io.tagbahn.client.internal.inference.RegistryCopy;
+import io.tagbahn.client.internal.inference.RegistryIndex;
+import io.tagbahn.client.internal.transport.CoalescingTask;
+import io.tagbahn.client.internal.transport.QueryDeadline;
+import io.tagbahn.client.internal.watches.Poll;
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.concurrent.Threads;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Unreachable;
+import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.semantics.internal.TermClosure;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The state of a {@code SemanticCopy}: the mirrored tags and ontologies, and the queries that it follows. Thread-safe. */
+public final class CopyRuntime implements CopyEngine {
+
+    private static final Logger log = LoggerFactory.getLogger(CopyRuntime.class);
+
+    /** Queue capacity of the thread: a few tasks per query and per namespace. */
+    private static final int WAITING_MAX = 10 * QueryCache.LIVE_QUERIES_MAX;
+
+    /** How often a followed query counts as asked, so that it stays in the record of callers. */
+    private static final Duration FOLLOWER_USE_INTERVAL = Duration.ofSeconds(10);
+
+    /** How often {@link #awaitReady} checks whether the registry has refused the copy. */
+    private static final Duration REFUSAL_CHECK = Duration.ofMillis(100);
+
+    /** The least pause between two {@linkplain #review reviews}, and the least time that a selector outlives its last follower. */
+    private static final Duration REVIEW_PAUSE = Duration.ofSeconds(30);
+
+    private final ClientRuntime runtime;
+    private final OntologySource ontologies;
+    private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
+            0,
+            1,
+            OwnerThread.IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(WAITING_MAX),
+            Threads.daemon("tagbahn-client-copy"));
+    private final OwnerThread thread;
+
+    private final QueryReports reports;
+    private final RecentValues recentValues;
+    private final NewValues newValues;
+    private final NamespaceTags tags;
+    private final RegistryCopy data;
+    private final DiscoveryCache cache;
+    /** Runs the queries that have no result in memory because the copy is failing. The registry may be back already. */
+    private final RegistryIndex direct;
+
+    private final QueryCache liveQueries = new QueryCache(this::newLiveQuery, this::release);
+    private final CompletableFuture<Void> ready;
+    private final Runnable closing = this::close;
+    private volatile boolean closed;
+    private volatile Scheduler.Scheduled nextReview = () -> {};
+
+    public CopyRuntime(ClientRuntime runtime, OntologySource ontologies) {
+        this.runtime = runtime;
+        this.ontologies = ontologies;
+        this.thread = new OwnerThread(runtime.executor(executor));
+        this.reports = new QueryReports(runtime, ontologies);
+        this.recentValues = new RecentValues(runtime, reports, this::judge);
+        this.tags = new NamespaceTags(reports.reader(), ontologies, thread);
+        this.data = new RegistryCopy(
+                reports.reader(),
+                ontologies,
+                tags,
+                this::refresh,
+                () -> liveQueries.all().forEach(LiveQuery::refreshSoon),
+                this::logFailure);
+        this.newValues = new NewValues(runtime, ontologies, data, reports, recentValues);
+        this.cache = runtime.newCache();
+        this.direct = new RegistryIndex(reports.reader(), ontologies, tags, cache);
+        this.ready = data.start();
+        runtime.addCloseAction(closing);
+        if (ontologies.readsTags()) {
+            reviewAfter(REVIEW_PAUSE);
+        }
+    }
+
+    public SemanticAnswer discover(MatchQuery query) {
+        return runtime.awaitQuery(resolve(query));
+    }
+
+    public CompletionStage<SemanticAnswer> discoverAsync(MatchQuery query) {
+        return runtime.callbacks().on(resolve(query));
+    }
+
+    public SemanticAnswer select(SparqlSelector selector) {
+        return runtime.awaitQuery(resolveValues(selector));
+    }
+
+    @Override
+    public CompletionStage<SemanticAnswer> selectAsync(SparqlSelector selector) {
+        return runtime.callbacks().on(resolveValues(selector));
+    }
+
+    public Optional<InvalidArgument> reasoningFailure() {
+        return tags.reasoningFailure();
+    }
+
+    @Override
+    public ClientEngine client() {
+        return runtime;
+    }
+
+    @Override
+    public Optional<RegistryException> refusal() {
+        return data.refusal().or(this::reasoningFailure);
+    }
+
+    @Override
+    public boolean lists(Instance host) {
+        return data.lists(host);
+    }
+
+    @Override
+    public boolean matches(HostQuery query, String entry) {
+        return data.matches(query, entry);
+    }
+
+    @Override
+    public Subscription followCandidates(
+            SparqlSelector selector, Duration gracePeriod, CompletableFuture<Void> prepared) {
+        data.retainFor(gracePeriod);
+        RegistryCopy.Preparation preparation = new RegistryCopy.Preparation(selector, prepared);
+        ontologies.requireFacts();
+        runOnThread(() -> data.prepare(preparation));
+        return () -> runOnThread(() -> data.endPreparation(preparation));
+    }
+
+    @Override
+    public CompletableFuture<Optional<Selection>> selectOnce(
+            SparqlSelector selector, Duration gracePeriod, Waiter waiter) {
+        Urgency urgency = switch (waiter) {
+            case CALL -> Urgency.AWAITED;
+            case CALL_WITHOUT_HOST -> Urgency.REFRESH;
+            case CALL_WITH_NEW_VALUES -> Urgency.UNPROVEN;
+        };
+        Lag lag = new Lag();
+        long askedNanos = runtime.nanos().getAsLong();
+        BooleanSupplier isOutdated = data.watchForChange();
+        LongPredicate lacksChangeFrom =
+                nanos -> lag.isCatchingUp(nanos) || (askedNanos - nanos < 0 && isOutdated.getAsBoolean());
+        CompletableFuture<Optional<LiveQuery.Update>> query =
+                newValues.selectForCall(selector, gracePeriod, urgency, lag);
+        return Futures.cancelling(
+                query,
+                query.thenApply(once -> once.map(
+                        found -> new Selection(found.answer(), found.ranking(), lacksChangeFrom, isOutdated))));
+    }
+
+    @Override
+    public CompletableFuture<Optional<Selection>> warmUp(SparqlSelector selector) {
+        BooleanSupplier isOutdated = data.watchForChange();
+        return newValues
+                .warmUp(selector)
+                .thenApply(once ->
+                        once.map(found -> new Selection(found.answer(), found.ranking(), nanos -> false, isOutdated)));
+    }
+
+    private CompletableFuture<SemanticAnswer> resolveValues(SparqlSelector selector) {
+        requireRunnable(selector);
+        return isFirstUse(selector)
+                ? newValues
+                        .select(selector, new Lag())
+                        .thenCompose(once -> once.map(found -> CompletableFuture.completedFuture(found.answer()))
+                                .orElseGet(() -> resolve(selector)))
+                : resolve(selector);
+    }
+
+    @Override
+    public boolean isFirstUse(SparqlSelector selector) {
+        if (closed || liveQueries.find(selector).isPresent()) {
+            return false;
+        }
+        liveQueries.noteOtherValues(runtime.nanos().getAsLong(), /* keepsOne= */ !data.hasPreparations());
+        return newValues.isFirstUse(selector);
+    }
+
+    @Override
+    public boolean isCatchingUp(HostQuery query, long nanos) {
+        return !closed
+                && liveQueries
+                        .find(query)
+                        .filter(live -> live.isCatchingUp(nanos))
+                        .isPresent();
+    }
+
+    private CompletableFuture<SemanticAnswer> resolve(HostQuery query) {
+        if (closed) {
+            return CompletableFuture.failedFuture(closedFailure());
+        }
+        LiveQuery live = liveQueries.findOrStart(query);
+        reports.used(query, live::selected);
+        return onceLoaded(live);
+    }
+
+    private CompletableFuture<SemanticAnswer> onceLoaded(LiveQuery live) {
+        if (!live.loaded().isDone()) {
+            return new QueryDeadline(runtime.nanos(), runtime.config().inference())
+                    .limit(live.loaded().thenCompose(done -> result(live)), runtime.timer());
+        }
+        return result(live);
+    }
+
+    private static Unreachable closedFailure() {
+        return new Unreachable("the semantic copy or its client is closed");
+    }
+
+    private CompletableFuture<SemanticAnswer> result(LiveQuery live) {
+        if (closed) {
+            return CompletableFuture.failedFuture(closedFailure());
+        }
+        Optional<SemanticAnswer> answer = live.answer(reasoningFailure());
+        if (answer.isPresent()) {
+            return CompletableFuture.completedFuture(answer.get());
+        }
+        try {
+            if (live.query() instanceof MatchQuery query) {
+                ontologies
+                        .latest()
+                        .closure()
+                        .ifPresent(closure -> closure.concepts().resolve(query.pattern()));
+            }
+        } catch (InvalidArgument e) {
+            return CompletableFuture.failedFuture(e); // an unknown name needs no call
+        }
+        return runtime.whileOpen(() -> direct.answer(live.query()));
+    }
+
+    @Override
+    public void requireRunnable(HostQuery query) {
+        ontologies.requireRunnable(query);
+    }
+
+    @Override
+    public Subscription follow(HostQuery query, LiveQuery.Follower follower, BooleanSupplier isInUse) {
+        if (closed) {
+            throw closedFailure();
+        }
+        LiveQuery live = liveQueries.follow(query, follower);
+        Poll<Void> use = new Poll<>(
+                runtime.polling(),
+                FOLLOWER_USE_INTERVAL,
+                () -> isInUse.getAsBoolean()
+                        ? resolve(query).thenRun(() -> {})
+                        : CompletableFuture.completedFuture(null),
+                thread,
+                () -> {});
+        use.start();
+        return () -> {
+            use.close();
+            live.removeFollower(follower);
+            follower.delivery().closed();
+        };
+    }
+
+    private LiveQuery newLiveQuery(HostQuery query) {
+        return new LiveQuery(runtime, query, ontologies.cacheKey(query), data, cache, reports, thread);
+    }
+
+    private void release(LiveQuery evicted) {
+        if (evicted.wasRead()) {
+            recentValues.remember(evicted);
+        }
+        runOnThread(() -> {
+            data.release(evicted.query());
+            refresh(evicted.query()); // it may have been asked again meanwhile
+        });
+    }
+
+    /** Reviews take at most a quarter of the time. */
+    private void reviewAfter(Duration pause) {
+        if (closed || runtime.isClosed()) {
+            return;
+        }
+        nextReview = runtime.timer()
+                .after(
+                        pause,
+                        () -> runOnThread(() -> {
+                            long beganNanos = runtime.nanos().getAsLong();
+                            review().whenComplete((done, error) -> {
+                                if (error != null) {
+                                    log.debug("cannot report the recent values of selectors", error);
+                                }
+                                long tookNanos = runtime.nanos().getAsLong() - beganNanos;
+                                reviewAfter(Duration.ofNanos(Math.max(REVIEW_PAUSE.toNanos(), 3 * tookNanos)));
+                            });
+                        }));
+    }
+
+    /** Evicts the selectors that have lost their followers, so that the graph can be freed, and reports the recent values. */
+    public CompletionStage<Void> review() {
+        liveQueries.evictSelectors(live -> live.isAbandonedFor(REVIEW_PAUSE));
+        // Without a selector, judging the values would keep the graph alive for nobody.
+        return data.hasPreparations()
+                        || liveQueries.all().stream().anyMatch(live -> live.query() instanceof SparqlSelector)
+                ? recentValues.review(data.graphChanges(), liveQueries.all())
+                : CompletableFuture.completedFuture(null);
+    }
+
+    /** Finds the selection of a remembered value, without displacing a query that is in use. */
+    private CompletableFuture<QueryReports.Selected> judge(SparqlSelector selector) {
+        return liveQueries.find(selector).isPresent()
+                ? judgeByFollowing(selector)
+                : newValues
+                        .judge(selector)
+                        .thenCompose(once -> once.map(CompletableFuture::completedFuture)
+                                .orElseGet(() -> judgeByFollowing(selector)));
+    }
+
+    private CompletableFuture<QueryReports.Selected> judgeByFollowing(SparqlSelector selector) {
+        if (closed) {
+            return CompletableFuture.failedFuture(closedFailure());
+        }
+        LiveQuery live = liveQueries.start(selector);
+        return live.loaded()
+                .thenApplyAsync(
+                        done -> {
+                            liveQueries.evictSelectors(each -> each.equals(live) && !live.wasRead());
+                            return live.selected()
+                                    .orElseThrow(() -> new Unreachable("there is no current result of " + selector));
+                        },
+                        thread);
+    }
+
+    private void refresh(HostQuery query) {
+        liveQueries.find(query).ifPresent(LiveQuery::refreshSoon);
+    }
+
+    private void logFailure(RegistryException cause) {
+        if (!closed && !runtime.isClosed()) {
+            log.warn("a semantic copy cannot follow the registry, and keeps trying: {}", cause.getMessage());
+        }
+    }
+
+    private void runOnThread(Runnable task) {
+        new CoalescingTask(thread, runtime.timer(), task).request();
+    }
+
+    @Override
+    public boolean awaitReady(Duration most) throws InterruptedException {
+        try {
+            if (!awaitLoaded(most)) {
+                return false;
+            }
+            if (closed) {
+                throw closedFailure();
+            }
+            ontologies.latest().requireVersion();
+            tags.requireConclusions();
+            return true;
+        } catch (RegistryException e) {
+            throw e.withCurrentStack();
+        }
+    }
+
+    private boolean awaitLoaded(Duration most) throws InterruptedException {
+        long deadlineNanos = runtime.nanos().getAsLong() + Math.max(0, TimeUnit.NANOSECONDS.convert(most));
+        while (true) {
+            long leftNanos = deadlineNanos - runtime.nanos().getAsLong();
+            try {
+                ready.get(Math.min(leftNanos, REFUSAL_CHECK.toNanos()), TimeUnit.NANOSECONDS);
+                return true;
+            } catch (TimeoutException e) {
+                Optional<RegistryException> refusal = data.refusal();
+                if (refusal.isPresent()) {
+                    throw refusal.get();
+                }
+                if (leftNanos <= REFUSAL_CHECK.toNanos()) {
+                    return false;
+                }
+            } catch (ExecutionException e) {
+                throw new IllegalStateException("the ready future never fails", e);
+            }
+        }
+    }
+
+    public int size() {
+        return tags.size();
+    }
+
+    public String ontologyVersion() {
+        OntologySource.Compiled compiled = ontologies.latest();
+        return compiled.delegatedVersion()
+                .orElseGet(
+                        () -> compiled.closure().orElseGet(TermClosure::empty).version());
+    }
+
+    public void close() {
+        closed = true;
+        nextReview.cancel();
+        ready.complete(null);
+        runtime.removeCloseAction(closing);
+        ontologies.close();
+        tags.close();
+        if (!runtime.isClosed() && liveQueries.all().stream().anyMatch(LiveQuery::hasFollowers)) {
+            log.warn("a semantic copy was closed before its callers, which keep their last hosts from now on");
+        }
+        liveQueries.all().forEach(LiveQuery::close);
+        runOnThread(data::close);
+        executor.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+    }
+}

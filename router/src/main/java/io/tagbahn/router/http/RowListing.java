@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.router.http;
+
+import io.tagbahn.client.ProviderRow;
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.router.RateLimiter;
+import io.tagbahn.router.RoutedCall;
+import io.tagbahn.router.routes.Route;
+import io.tagbahn.semantics.SparqlSelector;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Answers a request with the rows of its route's query, instead of calling an instance. Confined to the exchange's event loop. */
+record RowListing(Exchange exchange, ProxyLoop loop, RoutedCall call, Route route, HttpServerResponse response) {
+
+    /** @param values null if the route takes none */
+    void start(@Nullable SparqlSelector values, RateLimiter limiter, Duration timeout) {
+        if (exchange.head().grpc()) {
+            exchange.refuse(new Refusal(404, "this route lists rows as JSON, and has no gRPC methods"));
+            return;
+        } else if (!List.of(HttpMethod.GET, HttpMethod.HEAD)
+                .contains(exchange.head().method())) {
+            exchange.refuse(new Refusal(405, "this route lists rows; use GET"));
+            return;
+        }
+        SparqlSelector query = Objects.requireNonNullElseGet(values, () ->
+                (SparqlSelector) route.destination().selection().orElseThrow().query());
+        exchange.setTimer(
+                timeout, () -> exchange.refuse(new Refusal(503, "the rows are not known within the timeout")));
+        var _ = call.rows(route.destination(), query, limiter)
+                .handleAsync(this::ended, loop)
+                .exceptionally(exchange::crashed);
+    }
+
+    private boolean ended(@Nullable List<ProviderRow> rows, @Nullable Throwable failure) {
+        if (exchange.isFinished()) {
+            return false;
+        } else if (rows == null) {
+            exchange.refuse(exchange.refusalOf(Futures.cause(Objects.requireNonNull(failure)), call.registryError()));
+            return false;
+        }
+        try {
+            send(RowOutput.json(rows, call::admit));
+            return true;
+        } catch (Refusal refusal) {
+            exchange.refuse(refusal);
+            return false;
+        }
+    }
+
+    /** The memory stays reserved until the client has read all but the last byte. */
+    private void send(Buffer json) {
+        response.putHeader(HttpHeaders.CONTENT_TYPE, "application/json")
+                .putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(json.length()));
+        DateHeader.addIfAbsent(response);
+        RowOutput.addHeaders(response.headers(), route, ProviderRow.NONE, loop.failures::warn);
+        exchange.beginOwnResponse(200);
+        exchange.setTimer(loop.limits.stallTimeout(), exchange::abort);
+        response.write(json.slice(0, json.length() - 1)).onSuccess(_ -> {
+            if (!exchange.isFinished()) {
+                exchange.finish(200, false);
+                exchange.afterResponse(response.end(json.slice(json.length() - 1, json.length())));
+            }
+        });
+    }
+}
