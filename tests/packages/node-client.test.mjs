@@ -361,7 +361,9 @@ test('an error gives the reason of each node', async (t) => {
   await once(closing, 'listening');
   const { port } = closing.address();
   const client = open({ registry: `${process.env.STATUS_ONLY_NODE},127.0.0.1:${port}`, tls: false });
-  await assert.rejects(client.discover('cards'), { name: 'Unavailable', message: new RegExp(`(?=.*cannot run)(?=.*:${port}: )`) });
+  const expected = { name: 'Unavailable', message: new RegExp(`(?=.*cannot run)(?=.*:${port}: )`) };
+  // Each failed call moves the client to the other node, and so would move the calls beside it.
+  await Promise.all(Array.from({ length: 48 }, () => assert.rejects(client.discover('cards'), expected)));
 });
 
 test('garbled responses are an outage', async () => {

@@ -14,6 +14,7 @@ import sys
 import threading
 import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from unittest import mock
 
@@ -309,7 +310,11 @@ class ClientTest(unittest.TestCase):
         dead = self.enterContext(socket.socket())
         dead.bind(("127.0.0.1", 0))
         client = self.client(f"{os.environ['STATUS_ONLY_NODE']},127.0.0.1:{dead.getsockname()[1]}", tls=False)
-        self.assertRaisesRegex(Unavailable, "(?=.*cannot run)(?=.*refused)", client.discover, "cards")
+        # Each failed call moves the client to the other node, and so would move the calls beside it.
+        with ThreadPoolExecutor(8) as threads:
+            calls = [threads.submit(client.discover, "cards") for _ in range(48)]
+        for call in calls:
+            self.assertRaisesRegex(Unavailable, "(?=.*cannot run)(?=.*refused)", call.result)
 
     def test_garbled_responses_are_an_outage(self):
         for _ in range(30):

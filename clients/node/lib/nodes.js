@@ -108,13 +108,15 @@ class Nodes {
     const responsesBefore = this.#responses;
     /** @type {string[]} */
     const reasons = [];
+    /** @type {Set<string>} */
+    const failed = new Set();
     for (let attempt = 0; ; attempt++) {
       const isLast = attempt + 1 === attempts;
       // An attempt leaves half of the time to the next ones, in case its node is frozen.
       const millis = (deadline - performance.now()) / (isLast ? 1 : 2);
       const context = this.#context(method, millis, attempt, namespace);
       try {
-        return await this.#attempt(this.#connections, 'call', method, request, context);
+        return await this.#attempt(this.#connections, 'call', method, request, context, failed);
       } catch (error) {
         if (!(error instanceof Unavailable)) {
           throw error;
@@ -144,7 +146,7 @@ class Nodes {
   poll(request, connections) {
     const millis = request.waitMillis + this.#settings.timeoutMillis;
     closeExcept(connections, [this.#addresses[0]]);
-    return this.#attempt(connections, 'poll', 'watch', request, this.#context('watch', millis, 0));
+    return this.#attempt(connections, 'poll', 'watch', request, this.#context('watch', millis, 0), new Set());
   }
 
   /**
@@ -191,12 +193,13 @@ class Nodes {
    * @param {string} method
    * @param {object | undefined} request
    * @param {{deadlineMillis: number, ns?: string}} context
+   * @param {Set<string>} failed collects the nodes that have failed this call. They come last, because other calls move the client too.
    * @returns {Promise<any>}
    */
-  async #attempt(connections, kind, method, request, context, mayMove = true) {
+  async #attempt(connections, kind, method, request, context, failed, mayMove = true) {
     this.checkUsable();
     const deadline = performance.now() + context.deadlineMillis;
-    const [address] = this.#addresses;
+    const address = (mayMove && this.#addresses.find((each) => !failed.has(each))) || this.#addresses[0];
     // No ping reveals a frozen node before a long poll has begun, so the calls before it get the usual time.
     const readyMillis = Math.max(this.timeoutMillis / 2, this.#pool(address).host.pace.busySilenceMillis);
     const readyBy = kind === 'poll' ? performance.now() + readyMillis : deadline;
@@ -225,7 +228,7 @@ class Nodes {
         if (await hasMoved((readyBy - performance.now()) / 2) && connections.get(address)?.isOpen) {
           const deadlineMillis = Math.max(1, Math.floor(deadline - performance.now()));
           // Without `await`, because a failure of that attempt is not this node's.
-          return this.#attempt(connections, kind, method, request, { ...context, deadlineMillis }, false);
+          return this.#attempt(connections, kind, method, request, { ...context, deadlineMillis }, failed, false);
         }
       }
       const response = await connection[kind](method, request ? { ...request, context } : context, deadline, hasMoved);
@@ -238,6 +241,7 @@ class Nodes {
       // A connection that this client has closed and removed is not the node's fault.
       const isInUse = !connection || connections.get(address) === connection;
       if (error instanceof Unavailable && error.signal === 'TRY_ELSEWHERE' && isInUse) {
+        failed.add(address);
         connection?.failed();
         if (connection?.isOpen && !connection.isEstablished) {
           connections.delete(address);

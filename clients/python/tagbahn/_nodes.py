@@ -86,12 +86,13 @@ class Nodes:
         attempt = 0
         responses_before = self._responses
         reasons: list[str] = []
+        failed: set[Address] = set()
         while True:
             is_last = attempt + 1 == attempts
             # An attempt leaves half of the time to the next ones, in case its node is frozen.
             seconds = (deadline - time.monotonic()) / (1 if is_last else 2)
             try:
-                return self._attempt(method, request, self._context(method, seconds, attempt, namespace))
+                return self._attempt(method, request, self._context(method, seconds, attempt, namespace), failed)
             except Unavailable as error:
                 pause = random.uniform(0, 0.05)
                 if error.signal == "RETRY_AFTER":
@@ -110,7 +111,7 @@ class Nodes:
     def poll(self, request: Any, stop: Wakeup) -> Any:
         """Makes one attempt at a watch's long poll."""
         seconds = request.waitMillis / 1000 + self.timeout_seconds
-        return self._attempt("watch", request, self._context("watch", seconds, 0, None), stop)
+        return self._attempt("watch", request, self._context("watch", seconds, 0, None), set(), stop)
 
     def identify_as(self, service: str) -> None:
         """Names the calls after the first service that the client registers, unless it was given a name."""
@@ -146,11 +147,16 @@ class Nodes:
             ns=namespace or self._namespace,
         )
 
-    def _attempt(self, method: str, request: Any, context: Any, stop: Wakeup | None = None) -> Any:
-        """Sends a request with its context. Without a request, the context is the method's argument."""
+    def _attempt(
+        self, method: str, request: Any, context: Any, failed: set[Address], stop: Wakeup | None = None
+    ) -> Any:
+        """Sends a request with its context. Without a request, the context is the method's argument.
+
+        `failed` collects the nodes that have failed this call. They come last, because other calls move the client too.
+        """
         self.check_usable()
         deadline = time.monotonic() + context.deadlineMillis / 1000
-        address = self._addresses[0]
+        address = min(self._addresses, key=failed.__contains__)
         # No ping reveals a frozen node before a long poll has begun, so the calls before it get the usual time.
         ready_seconds = max(self.timeout_seconds / 2, self._pool(address).host.pace.busy_silence_seconds)
         ready_by = time.monotonic() + ready_seconds if stop else deadline
@@ -170,13 +176,13 @@ class Nodes:
         except RegistryError as error:
             self._responded()
             if is_refusal_of_one_node(error):
-                self._move_on_from(address)
+                self._move_on_from(address, failed)
             raise
         except OSError as error:
             if isinstance(error, CannotRun):
                 self._responded()
             if not (isinstance(error, Moved) or (stop and stop.is_stopped)):
-                self._move_on_from(address)
+                self._move_on_from(address, failed)
             if isinstance(error, Unencrypted):
                 self._unencrypted.add(address)
                 if self._unencrypted.issuperset(self._seeds):
@@ -267,7 +273,8 @@ class Nodes:
             pool.close()
         return pool
 
-    def _move_on_from(self, address: Address) -> None:
+    def _move_on_from(self, address: Address, failed: set[Address]) -> None:
+        failed.add(address)
         first, *others = self._addresses
         if first == address:
             self._addresses = [*others, first]
