@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Projects outside the checkout, each on one of the runtimes that install-tools provides."""
+"""Projects outside the checkout. Those in Python use one of the runtimes that install-tools provides."""
 
-import os
 from pathlib import Path
 
 from programs import ROOT
@@ -19,15 +18,11 @@ def python_project(work, name, runtime, source):
     return python
 
 
-def node_project(work, name, runtime, commands):
-    """Runs the shell commands that install the package with the runtime's own npm, and returns the directory."""
+def node_project(work, name, commands):
+    """Runs the shell commands that install the package, and returns the directory."""
     directory = work.path / name
     directory.mkdir()
     (directory / "package.json").write_text("{}")
-    variables = {
-        "PATH": f"{RUNTIMES / runtime / 'bin'}{os.pathsep}{os.environ['PATH']}",
-        "npm_config_prefer_offline": "true",
-        "npm_config_audit": "false",
-    }
+    variables = {"npm_config_prefer_offline": "true", "npm_config_audit": "false"}
     work.run(["bash", "-ec", commands], variables, name)
     return directory

@@ -115,19 +115,18 @@ class InstallationTest(unittest.TestCase):
         output = self.run_suite(python, "-B", "-m", "unittest", "discover", "-s", TESTS, "-p", "python_*.py")
         self.assertRegex(output, r"Ran [1-9]\d* tests")
 
-    def check_node(self, name, runtime, commands):
-        project = node_project(self.work, name, runtime, commands)
-        node = RUNTIMES / runtime / "bin/node"
+    def check_node(self, name, commands):
+        project = node_project(self.work, name, commands)
         (project / "example.mjs").write_text(code_block(ROOT / "clients/node/README.md", "js"))
-        self.check_readme([node, project / "example.mjs"])
-        return node, project
+        self.check_readme(["node", project / "example.mjs"])
+        return project
 
-    def check_node_suites(self, node, project):
-        tap = [node, "--test-reporter=tap"]
+    def check_node_suites(self, project):
+        tap = ["node", "--test-reporter=tap"]
         self.assertRegex(self.run_suite(*tap, shutil.copy(TESTS / "node-client.test.mjs", project)), r"# pass [1-9]")
         for name in ("node-protocol.test.cjs", "node-recovery.test.cjs"):
             self.assertRegex(self.work.run([*tap, shutil.copy(TESTS / name, project)]), r"# pass [1-9]")
-        jest = [node, RUNTIMES / "jest/node_modules/jest/bin/jest.js", "--no-cache", "--runInBand"]
+        jest = ["node", RUNTIMES / "jest/node_modules/jest/bin/jest.js", "--no-cache", "--runInBand"]
         test = shutil.copy(TESTS / "jest.test.cjs", project)
         self.assertRegex(self.work.run([*jest, test], self.variables("readme"), project.name), r"Tests: +1 passed")
 
@@ -141,17 +140,16 @@ class InstallationTest(unittest.TestCase):
         url = f"git+file://{self.repository}#subdirectory=clients/python"
         self.check_python_suites(self.check_python("git-python", "python-newest", url))
 
-    def test_oldest_node_from_the_archive(self):
-        self.check_node_suites(*self.check_node("archive-node", "node-oldest", f"npm install '{package('*.tgz')}'"))
+    def test_node_from_the_archive(self):
+        self.check_node_suites(self.check_node("archive-node", f"npm install '{package('*.tgz')}'"))
 
-    def test_newest_node_from_git(self):
+    def test_node_from_git(self):
         commands = code_block(ROOT / "clients/node/README.md", "sh", "git clone")
-        installed = self.check_node("git-node", "node-newest", f"URL={self.repository.as_uri()}\n{commands}")
-        self.check_node_suites(*installed)
+        self.check_node_suites(self.check_node("git-node", f"URL={self.repository.as_uri()}\n{commands}"))
 
     def test_both_from_their_folders(self):
         self.check_python("folder-python", "python-oldest", self.repository / "clients/python")
-        self.check_node("folder-node", "node-oldest", "npm install --install-links ../tagbahn/clients/node")
+        self.check_node("folder-node", "npm install --install-links ../tagbahn/clients/node")
 
     def test_the_archive_has_what_pip_and_npm_would_pack(self):
         python = RUNTIMES / "python-newest/bin/python"

@@ -14,7 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from programs import ROOT, Node, Workspace, code_block, eventually, package
-from runtimes import RUNTIMES, TESTS, node_project, python_project
+from runtimes import TESTS, node_project, python_project
 
 LEASE_SECONDS = 3
 INTERVAL_SECONDS = LEASE_SECONDS / 3
@@ -150,7 +150,7 @@ class PoolsTest(unittest.TestCase):
         eventually(cls.node.load_shop)
 
     def test_a_service_stays_listed_while_any_worker_runs(self):
-        project = node_project(self.work, "project", "node-newest", f"npm install '{package('*.tgz')}'")
+        project = node_project(self.work, "project", f"npm install '{package('*.tgz')}'")
         shutil.copytree(TESTS / "pools", self.work.path, dirs_exist_ok=True)
         script = shutil.copy(TESTS / "pools/cluster.mjs", project)
         commands = {
@@ -164,7 +164,7 @@ class PoolsTest(unittest.TestCase):
                 # A parent that was frozen while it pinged a worker that has died since waits for this long.
                 "--timeout-worker-healthcheck=30",
             ],
-            "cluster": lambda *_: [RUNTIMES / "node-newest/bin/node", script, str(WORKERS)],
+            "cluster": lambda *_: ["node", script, str(WORKERS)],
         }
         pools = [Pool(self.work, self.node, name, command) for name, command in commands.items()]
         for pool in pools:
