@@ -3,6 +3,7 @@ package io.tagbahn.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.testsupport.LoggedWarnings;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -10,6 +10,7 @@ import io.tagbahn.client.TlsConfig;
 import io.tagbahn.client.TokenSource;
 import io.tagbahn.testsupport.IssuedCertificate;
 import io.tagbahn.testsupport.IssuedCertificate.Usage;
+import io.tagbahn.testsupport.LoggedWarnings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;

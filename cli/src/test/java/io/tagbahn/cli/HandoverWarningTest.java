@@ -4,6 +4,7 @@ package io.tagbahn.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.testsupport.LoggedWarnings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

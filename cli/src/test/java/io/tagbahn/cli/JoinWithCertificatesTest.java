@@ -25,6 +25,7 @@ import io.tagbahn.server.security.KeyFolder;
 import io.tagbahn.testsupport.FreePorts;
 import io.tagbahn.testsupport.IssuedCertificate;
 import io.tagbahn.testsupport.IssuedCertificate.Usage;
+import io.tagbahn.testsupport.LoggedWarnings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

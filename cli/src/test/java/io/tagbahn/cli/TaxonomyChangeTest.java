@@ -17,6 +17,7 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.TagWarning;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.testsupport.LoggedWarnings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -265,6 +265,7 @@ public final class FactGraph {
                 storeLater.run();
             }
         }
+        checks.ofKinds(selector, values, viewsFor(selector).views(), warnings::add);
         return providersOf(found, viewsFor(selector), warnings, findings);
     }
 
@@ -288,6 +289,7 @@ public final class FactGraph {
         List<Diagnostic> warnings = new ArrayList<>();
         Map<Node, FirstRow> found =
                 budget.enforceIsolatingRows(() -> rows.orElseThrow().select(values, budget, warnings::add));
+        checks.ofKinds(selector, values, viewsFor(selector).views(), warnings::add);
         return Optional.of(providersOf(found, viewsFor(selector), warnings, findings));
     }
 

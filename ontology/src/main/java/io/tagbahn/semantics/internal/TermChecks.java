@@ -7,8 +7,10 @@ import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.description.Facts;
 import io.tagbahn.semantics.internal.description.OwnedIri;
 import io.tagbahn.semantics.internal.local.DescriptionGraph;
+import io.tagbahn.semantics.internal.sparql.PatternKinds;
 import io.tagbahn.semantics.internal.view.SchemaOrg;
 import io.tagbahn.semantics.internal.view.Synonyms;
+import io.tagbahn.semantics.internal.view.Views;
 import io.tagbahn.text.TermWarnings;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.jena.atlas.iterator.Iter;
@@ -53,6 +56,7 @@ final class TermChecks {
     private final TermClosure closure;
     private final Set<String> ruleTerms;
     private final Synonyms synonyms;
+    private final PatternKinds patternKinds;
 
     /** Empty for RDFS, which follows equivalences and both schemes of schema.org. */
     private final Optional<IgnoredEquivalences> equivalences;
@@ -68,6 +72,7 @@ final class TermChecks {
         this.closure = closure;
         this.ruleTerms = reasoner.reasoning().ruleTerms();
         this.synonyms = reasoner.synonyms();
+        this.patternKinds = new PatternKinds(graph);
         this.equivalences =
                 reasoner.reasoning().isRdfs() ? Optional.empty() : Optional.of(new IgnoredEquivalences(graph, closure));
     }
@@ -139,6 +144,11 @@ final class TermChecks {
                                     + " plain statements on which hosts can disagree, so some count for all hosts; register descriptions instead"));
         }
         return new Findings(diagnostics, unknownTerms, inFacts);
+    }
+
+    /** Unlike the {@link Findings}, these warnings depend on every bound value. */
+    void ofKinds(SparqlSelector selector, Binding values, Views names, Consumer<Diagnostic> warnings) {
+        patternKinds.check(selector.query(), values, names::termFor, warnings);
     }
 
     /** Returns true only if the value of a variable makes no difference to the result of {@link #of}. It reads no graph. */

@@ -173,6 +173,31 @@ class SilentMismatchTest {
                 .isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ?provider :region ?value                                         | 'secret' | is a string, so it matches no fact of :region; bind an IRI instead
+            ?provider a :card FILTER NOT EXISTS { ?provider :region ?value } | 'secret' | is a string, so it matches no fact of :region; bind an IRI instead
+            ?provider :days ?value                                           | '1'      | is a string, so it matches no fact of :days; bind a number instead
+            ?provider :fee ?value                                            | true     | is a boolean, so it matches no fact of :fee; bind a number or a string instead
+            ?provider :days ?value                                           | :eu      | is an IRI, so it matches no fact of :days; bind a number instead
+            ?provider :fee ?value                                            | 'secret' |
+            ?provider :days ?value                                           | 7.5      |
+            { ?provider :region ?value } UNION { ?provider :days ?value }    | 1        |
+            """)
+    void patternValueOfAnotherKindGetsADiagnosticAlsoFromStoredRows(String pattern, String value, String warning) {
+        FactGraph graph = TestFacts.graphOf(DESCRIPTIONS);
+        SparqlSelector selector = selector("?provider { " + pattern + " }").withTurtle("value", value);
+        List<String> expected = warning == null ? List.of() : List.of("the value of ?value " + warning);
+
+        for (int i = 0; i < 16; i++) {
+            assertThat(graph.select(selector, budget(), Set.of(), () -> graph.store(selector, budget(), 1L << 30))
+                            .diagnostics())
+                    .isEqualTo(expected);
+        }
+        graph.filterStoredRows(selector, budget(), Set.of())
+                .ifPresent(stored -> assertThat(stored.diagnostics()).isEqualTo(expected));
+    }
+
     @Test
     void randIsRefused() {
         assertThatThrownBy(() -> selector("?provider { ?provider a :card } ORDER BY RAND()"))

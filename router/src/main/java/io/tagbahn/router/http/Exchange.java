@@ -64,7 +64,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     private final InterimResponses interim;
     private final long openedNanos;
     private @Nullable Routed routed;
-    private @Nullable CompletableFuture<Attempt> relayed;
+    private @Nullable CompletableFuture<?> relayed;
     private @Nullable Attempt current;
     private Runnable onConnected = () -> {};
     /** An error response that the client gets unless another instance does better. */
@@ -178,12 +178,14 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         Route route = routed().route();
         RateLimiter limiter = route.limiter().orElse(loop.dispatcher.rateLimiter());
         if (route.rows() == Route.Rows.BODY) {
-            new RowListing(this, loop, call, route, request.response())
+            relayed = new RowListing(this, loop, call, route, request.response())
                     .start(routed().values(), limiter, routed().timeout());
             return;
         }
-        relayed = call.relay(route.destination(), routed().values(), routed().timeout(), limiter, this);
-        var _ = relayed.handle(this::relayEnded).exceptionally(this::crashed);
+        CompletableFuture<Attempt> answered =
+                call.relay(route.destination(), routed().values(), routed().timeout(), limiter, this);
+        relayed = answered;
+        var _ = answered.handle(this::relayEnded).exceptionally(this::crashed);
     }
 
     void setTimer(Duration delay, Runnable task) {

@@ -14,28 +14,34 @@ import io.vertx.core.http.HttpServerResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Answers a request with the rows of its route's query, instead of calling an instance. Confined to the exchange's event loop. */
 record RowListing(Exchange exchange, ProxyLoop loop, RoutedCall call, Route route, HttpServerResponse response) {
 
-    /** @param values null if the route takes none */
-    void start(@Nullable SparqlSelector values, RateLimiter limiter, Duration timeout) {
+    /**
+     * Returns the query, which the exchange cancels when it ends, or null if the request was refused.
+     *
+     * @param values null if the route takes none
+     */
+    @Nullable
+    CompletableFuture<?> start(@Nullable SparqlSelector values, RateLimiter limiter, Duration timeout) {
         if (exchange.head().grpc()) {
             exchange.refuse(new Refusal(404, "this route lists rows as JSON, and has no gRPC methods"));
-            return;
+            return null;
         } else if (!List.of(HttpMethod.GET, HttpMethod.HEAD)
                 .contains(exchange.head().method())) {
             exchange.refuse(new Refusal(405, "this route lists rows; use GET"));
-            return;
+            return null;
         }
         SparqlSelector query = Objects.requireNonNullElseGet(values, () ->
                 (SparqlSelector) route.destination().selection().orElseThrow().query());
         exchange.setTimer(
                 timeout, () -> exchange.refuse(new Refusal(503, "the rows are not known within the timeout")));
-        var _ = call.rows(route.destination(), query, limiter)
-                .handleAsync(this::ended, loop)
-                .exceptionally(exchange::crashed);
+        CompletableFuture<List<ProviderRow>> rows = call.rows(route.destination(), query, limiter);
+        var _ = rows.handleAsync(this::ended, loop).exceptionally(exchange::crashed);
+        return rows;
     }
 
     private boolean ended(@Nullable List<ProviderRow> rows, @Nullable Throwable failure) {

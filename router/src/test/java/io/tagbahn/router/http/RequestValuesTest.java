@@ -6,15 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.calls.Caller;
 import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.client.calls.NoHosts;
+import io.tagbahn.model.ChangeOptions;
+import io.tagbahn.model.InstanceChange;
+import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Tag;
 import io.tagbahn.router.Router;
 import io.tagbahn.semantics.Description;
+import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.testsupport.LoggedWarnings;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
@@ -38,6 +44,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +54,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Routes by the values of each request, and shows the rows. */
 @org.junit.jupiter.api.Tag("extended")
@@ -54,6 +63,8 @@ final class RequestValuesTest {
 
     private static final int VALUE_SETS = Integer.getInteger("values.sets", 300);
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final ChangeOptions DRY_RUN_IF_SAFE =
+            new ChangeOptions(true, true, Optional.empty(), Set.of(), false);
     private static final String TRIP = "urn:trip:";
     private static final String ALL = """
             PREFIX : <urn:trip:>
@@ -377,6 +388,78 @@ final class RequestValuesTest {
                 BEST.replace("FILTER", "FILTER NOT EXISTS { ?provider a :banned } FILTER")
                         .replace("BY ?fee", "BY DESC(?fee)"));
         await().until(() -> get("/quote?region=eu&party=1").body().equals("beta"));
+    }
+
+    @Test
+    void startWarnsOfAnUnknownTermBeforeAnyRequest() throws IOException {
+        Files.writeString(folder.resolve("best.rq"), BEST.replace(":seats ?seats", ":seatz ?seats"));
+        supplier("alpha", ":region :eu ; :fee 1.50 ; :seats 4");
+        try (LoggedWarnings warnings = new LoggedWarnings("io.tagbahn.client")) {
+            router = fixture.router(ROUTES);
+
+            await().until(() ->
+                    !warnings.containing("did you mean urn:trip:seats?").isEmpty());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"header", "body"})
+    void routeThatDeclaresAWrongKindGetsOneWarningWithoutTheValue(String rows) throws IOException {
+        supplier("alpha", ":region :eu ; :fee 1.50 ; :seats 4");
+        try (LoggedWarnings warnings = new LoggedWarnings("io.tagbahn.client")) {
+            router = fixture.router("""
+                    routes:
+                      - {match: {prefix: /pattern}, to: {sparql: all.rq, from-request: {region: string, party: number}}, rows: %1$s}
+                      - {match: {prefix: /filter}, to: {sparql: all.rq, from-request: {region: ":", party: string}}, rows: %1$s}
+                    """.formatted(rows));
+
+            for (int i = 0; i < 5; i++) {
+                get("/pattern?party=1&region=secret" + i);
+                get("/filter?region=eu&party=secret" + i);
+            }
+
+            assertThat(warnings.containing("the value of ?region is a string")).hasSize(1);
+            assertThat(warnings.containing("compares a string with a number")).hasSize(1);
+            assertThat(warnings.containing("secret")).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/quote", "/all"})
+    void conditionalChangesProtectTheProvidersAndTermsThatRequestsHaveUsed(String path) throws IOException {
+        String axioms = ":north owl:sameAs :eu . :hotel rdfs:subClassOf :supplier .";
+        fixture.registry.ontologies().put(ontology(axioms));
+        Registration small = supplier("small", ":region :eu ; :fee 1.0 ; :seats 4");
+        Registration large = supplier("large", ":region :eu ; :fee 2.0 ; :seats 100");
+        router = fixture.router(ROUTES.replaceAll(".*/fixed.*\n", ""));
+
+        await().until(() -> get(path + "?region=north&party=2").body().contains("small"));
+        assertThat(get(path + "?region=north&party=50").body()).contains("large");
+
+        await().until(() -> !isSafeToDrain(large) && isSafeToDrain(small));
+        assertThat(isSafe(axioms.replace("owl:sameAs", "rdfs:seeAlso"))).isFalse();
+        assertThat(isSafe(axioms + " :ferry rdfs:subClassOf :supplier .")).isTrue();
+    }
+
+    private static OntologyFile ontology(String axioms) {
+        String prefixes =
+                "PREFIX : <urn:trip:> PREFIX owl: <http://www.w3.org/2002/07/owl#> PREFIX rdfs: <http://www.w3.org/2000/01/rdf-schema#> ";
+        return new OntologyFile(new Iri(TRIP), RdfFormat.TURTLE, (prefixes + axioms).getBytes(UTF_8));
+    }
+
+    private boolean isSafe(String axioms) {
+        return !fixture.registry
+                .ontologies()
+                .put(ontology(axioms), DRY_RUN_IF_SAFE)
+                .refused();
+    }
+
+    private boolean isSafeToDrain(Registration host) {
+        var drain = new InstanceChange.SetStatus(InstanceStatus.DRAINING, Optional.empty());
+        return fixture.registry
+                .inventory()
+                .change(new InstanceChange(List.of(host.id()), drain, DRY_RUN_IF_SAFE), PATIENCE)
+                .isSafe();
     }
 
     @Test

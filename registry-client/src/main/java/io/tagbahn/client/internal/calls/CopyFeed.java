@@ -11,6 +11,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -73,10 +74,14 @@ public final class CopyFeed implements HostFeed {
         };
         CompletableFuture<Optional<CopyEngine.Selection>> query = copy.selectOnce(selector, gracePeriod, waiter);
         return Futures.cancelling(query, query.thenApply(once -> {
-            once.ifPresent(found -> warningLog.report(
-                    new CallTarget.Selected(selector), found.answer().diagnostics()));
+            once.ifPresent(found -> logWarnings(selector, found.answer().diagnostics()));
             return once;
         }));
+    }
+
+    /** Logs the warnings among the diagnostics of an answer, unless an earlier answer had them too. */
+    void logWarnings(SparqlSelector selector, List<String> diagnostics) {
+        warningLog.report(new CallTarget.Selected(selector), diagnostics);
     }
 
     @Override

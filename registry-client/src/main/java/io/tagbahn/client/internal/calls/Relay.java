@@ -15,6 +15,7 @@ import io.tagbahn.client.calls.NoHosts;
 import io.tagbahn.client.internal.hosts.HostRetention.Policy;
 import io.tagbahn.client.internal.runtime.ClientEngine;
 import io.tagbahn.client.internal.runtime.CopyEngine;
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
@@ -101,7 +102,7 @@ public final class Relay implements AutoCloseable {
         if (selection.takesValues()) {
             SparqlSelector template = (SparqlSelector) selection.query();
             CopyFeed feed = new CopyFeed(copy, template, gracePeriod, /* followsQuery= */ false);
-            FeedStatus status = new TemplateStatus(copy, template, feed.firstRun());
+            FeedStatus status = new TemplateStatus(copy, template, feed);
             return new Relay(
                     new UsableHosts(feed, usable), status, Optional.of(copy), selection.target(), config, timer);
         }
@@ -133,23 +134,30 @@ public final class Relay implements AutoCloseable {
                 .start();
     }
 
-    /** Returns the rows of the selected providers that the proxy could call, best first. The future completes on any thread. */
+    /**
+     * Returns the rows of the selected providers that the proxy could call, best first. The future completes on any thread. Cancelling it
+     * skips the query of new values, unless that has started.
+     */
     public CompletableFuture<List<ProviderRow>> rows(SparqlSelector values, boolean isNew) {
         CopyEngine source = copy.orElseThrow();
         if (!isNew) {
-            return source.selectAsync(values).toCompletableFuture().thenApply(this::usableRows);
+            return source.selectAsync(values).toCompletableFuture().thenApply(found -> usableRows(values, found));
         }
-        CompletableFuture<SemanticAnswer> answer = source.selectOnce(
-                        values, Duration.ZERO, CopyEngine.Waiter.CALL_WITH_NEW_VALUES)
-                .thenCompose(once -> once.isPresent()
-                        ? CompletableFuture.completedFuture(once.get().answer())
-                        : source.selectAsync(values));
+        CompletableFuture<Optional<CopyEngine.Selection>> query =
+                source.selectOnce(values, Duration.ZERO, CopyEngine.Waiter.CALL_WITH_NEW_VALUES);
+        CompletableFuture<SemanticAnswer> answer = query.thenCompose(once ->
+                once.isPresent() ? CompletableFuture.completedFuture(once.get().answer()) : source.selectAsync(values));
         waitingLists.incrementAndGet();
-        return answer.whenComplete((found, error) -> waitingLists.decrementAndGet())
-                .thenApply(this::usableRows);
+        return Futures.cancelling(
+                query,
+                answer.whenComplete((_, _) -> waitingLists.decrementAndGet())
+                        .thenApply(found -> usableRows(values, found)));
     }
 
-    private List<ProviderRow> usableRows(SemanticAnswer answer) {
+    private List<ProviderRow> usableRows(SparqlSelector values, SemanticAnswer answer) {
+        if (status instanceof TemplateStatus template) {
+            template.logWarnings(values, answer.diagnostics());
+        }
         List<SemanticMatch> usable = answer.matches().stream()
                 .filter(match ->
                         match.instances().stream().anyMatch(host -> host.canTakeCalls() && hosts.isUsable(host)))

@@ -15,16 +15,26 @@ final class TemplateStatus implements FeedStatus {
 
     private final CopyEngine copy;
     private final SparqlSelector template;
+    private final CopyFeed feed;
     private final CompletableFuture<Void> first;
     private volatile Optional<CopyEngine.Selection> checked = Optional.empty();
     private CompletableFuture<Void> check;
 
-    TemplateStatus(
-            CopyEngine copy, SparqlSelector template, CompletableFuture<Optional<CopyEngine.Selection>> firstRun) {
+    TemplateStatus(CopyEngine copy, SparqlSelector template, CopyFeed feed) {
         this.copy = copy;
         this.template = template;
-        this.first = firstRun.thenAccept(found -> checked = found);
+        this.feed = feed;
+        this.first = feed.firstRun().thenAccept(this::checkEnded);
         this.check = first;
+    }
+
+    private void checkEnded(Optional<CopyEngine.Selection> found) {
+        checked = found;
+        logWarnings(template, lastWarnings());
+    }
+
+    void logWarnings(SparqlSelector values, List<String> diagnostics) {
+        feed.logWarnings(values, diagnostics);
     }
 
     @Override
@@ -50,8 +60,13 @@ final class TemplateStatus implements FeedStatus {
     public synchronized List<String> termWarnings() {
         if (check.isDone()
                 && checked.map(found -> found.isOutdated().getAsBoolean()).orElse(true)) {
-            check = copy.warmUp(template).thenAccept(found -> checked = found);
+            check = copy.warmUp(template).thenAccept(this::checkEnded);
         }
+        return lastWarnings();
+    }
+
+    /** The other warnings may be about the placeholders. */
+    private List<String> lastWarnings() {
         List<String> diagnostics =
                 checked.map(found -> found.answer().diagnostics()).orElse(List.of());
         return Diagnostics.ofEntries(Diagnostics.from(diagnostics).termWarnings().entries().stream()

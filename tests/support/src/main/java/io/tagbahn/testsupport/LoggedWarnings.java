@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.cli;
+package io.tagbahn.testsupport;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -9,18 +9,18 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /** Collects the warnings that the classes of a package log until it is closed. */
-final class LoggedWarnings extends Handler implements AutoCloseable {
+public final class LoggedWarnings extends Handler implements AutoCloseable {
 
     private final Logger logger;
     private final List<String> messages = new CopyOnWriteArrayList<>();
 
-    LoggedWarnings(String packageName) {
+    public LoggedWarnings(String packageName) {
         logger = Logger.getLogger(packageName);
         logger.setLevel(Level.WARNING);
         logger.addHandler(this);
     }
 
-    List<String> containing(String text) {
+    public List<String> containing(String text) {
         return messages.stream().filter(message -> message.contains(text)).toList();
     }
 
