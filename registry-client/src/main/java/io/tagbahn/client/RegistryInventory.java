@@ -214,7 +214,7 @@ public final class RegistryInventory {
     }
 
     /**
-     * Changes instances only if that is safe for their callers. A node of an earlier release rejects the call.
+     * Changes instances only if that is safe for their callers.
      *
      * @hidden
      */

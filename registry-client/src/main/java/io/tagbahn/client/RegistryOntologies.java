@@ -89,11 +89,7 @@ public final class RegistryOntologies {
         return runtime.callbacks().on(putting(file, ChangeOptions.DRY_RUN));
     }
 
-    /**
-     * Like {@link #put(OntologyFile)}, with options. Check {@link OntologyReceipt#refused} if you set {@code ifSafe}.
-     *
-     * @throws RegistryException {@code RegistryFault} if the nodes run a release that does not know {@code ifSafe}
-     */
+    /** Like {@link #put(OntologyFile)}, with options. Check {@link OntologyReceipt#refused} if you set {@code ifSafe}. */
     public OntologyReceipt put(OntologyFile file, ChangeOptions options) {
         return await(putting(file, options));
     }
@@ -210,11 +206,7 @@ public final class RegistryOntologies {
                 .thenAccept(receipt -> {}));
     }
 
-    /**
-     * Like {@link #remove(Iri)}, and reports the impact. Check {@link OntologyReceipt#refused} if you set {@code ifSafe}.
-     *
-     * @throws RegistryException {@code RegistryFault} if the nodes run a release that does not report the impact
-     */
+    /** Like {@link #remove(Iri)}, and reports the impact. Check {@link OntologyReceipt#refused} if you set {@code ifSafe}. */
     public OntologyReceipt remove(Iri iri, ChangeOptions options) {
         return await(removing(iri, options));
     }

@@ -124,7 +124,7 @@ public final class WireCallers {
         SelectionReport report = new SelectionReport(
                 question, wire.getTags(), wire.getTerms(), new JudgedDescriptions(wire.getJudged()));
         try {
-            report.asLookup(/* withConcept= */ true); // the record of callers is saved with it
+            report.asLookup(); // the record of callers is saved with it
         } catch (InvalidArgument | InvalidServiceName e) {
             throw new InvalidArgument("tags", "has an invalid tag: " + e.getMessage());
         }

@@ -25,7 +25,7 @@ final class NameHint {
     /**
      * Explains an exact lookup.
      *
-     * @param isExplained false if the registry runs a release that does not say which instances are not up
+     * @param isExplained whether the registry has already said which instances are not up
      */
     static Optional<String> of(RegistryClient client, String name, boolean isExplained) {
         List<String> names = namesLike(client, name);

@@ -144,15 +144,14 @@ public record SelectionReport(Question question, List<String> tags, List<String>
     }
 
     /**
-     * Returns the lookup that stands for this report at a node of an earlier release, or empty if it would have no term.
+     * Returns the lookup that the record of callers saves beside this report, or empty if it would have no term.
      *
-     * @param withConcept false if the caller's token may not ask for the concept
      * @throws InvalidArgument if a tag is malformed
      */
-    public Optional<InstanceQuery> asLookup(boolean withConcept) {
+    public Optional<InstanceQuery> asLookup() {
         Stream<String> concept = question
                 .concept()
-                .filter(query -> withConcept && query.mode() == MatchMode.SPECIALISE)
+                .filter(query -> query.mode() == MatchMode.SPECIALISE)
                 .map(query -> query.pattern().spelling())
                 .stream();
         List<String> any = Stream.concat(

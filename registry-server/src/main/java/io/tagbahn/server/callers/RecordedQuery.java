@@ -149,11 +149,9 @@ public sealed interface RecordedQuery {
             return report.question().concept().map(query -> new Semantic(query, Selector.NONE));
         }
 
-        /** Returns the query that nodes of earlier releases get instead. */
+        /** Returns the lookup that the saved record has beside the report. */
         public RecordedQuery asLookup() {
-            return report.asLookup(/* withConcept= */ true)
-                    .<RecordedQuery>map(Compound::new)
-                    .orElse(new Entries(List.of(), Where.NONE));
+            return report.asLookup().<RecordedQuery>map(Compound::new).orElse(new Entries(List.of(), Where.NONE));
         }
 
         @Override

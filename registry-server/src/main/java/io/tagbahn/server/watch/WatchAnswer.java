@@ -229,8 +229,7 @@ public sealed interface WatchAnswer extends Degradable {
     }
 
     static WatchAnswer of(InstanceQuery query, MultiTermLookupResult found) {
-        // An older node ignores the mode and the rank. Its token must differ, so that it answers and the reader
-        // notices.
+        // All nodes of a cluster must compute the same token.
         long hash = query.hasModeOrRank() ? 4 : 3;
         for (RankedInstance each : found.result().instances()) {
             hash = RowHash.mixed(hash, each);

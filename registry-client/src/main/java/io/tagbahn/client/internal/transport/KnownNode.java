@@ -44,7 +44,6 @@ final class KnownNode {
 
     /** The node's side of a partition, according to its last status. */
     enum Side {
-        /** Includes a node of a release that does not tell. */
         MAJORITY,
         MINORITY,
         /** The node has not been asked, is not ready, or has failed since it reported a majority. */

@@ -24,7 +24,7 @@ public final class OntologyBudget implements MemoryBudget {
     /** A document is in memory three times: compressed, as bytes and as text. */
     private static final long COPIES = 3;
 
-    /** Less than any triple takes. An older node reports only the triples of a document, not its size. */
+    /** Less than any triple takes. */
     private static final long TRIPLE_BYTES_MIN = 50;
 
     /** This part of the heap stays free of ontologies, whatever the application and other copies use. */

@@ -378,8 +378,8 @@ public final class Writes {
     /**
      * Runs a change after checking that the existing registration, if any, is within the token's limits.
      *
-     * <p>The coordinator reads the registration first. A check on the home would close a race, but older nodes would
-     * silently skip it, and the winner of the race could have registered the id first anyway.
+     * <p>The coordinator reads the registration first. A check on the home would close a race, but the winner of
+     * the race could have registered the id first anyway.
      */
     private <T> CompletionStage<T> withinLimits(
             InstanceId id, long deadlineNanos, Function<Optional<Change.RecordCopy>, CompletionStage<T>> change) {

@@ -293,8 +293,7 @@ public final class RegistryService {
     /**
      * Overrides an instance's weight, or clears the override if no weight is given.
      *
-     * @return fails with {@link NotFound} or {@link InvalidArgument}, and with {@link NotReady} while a member runs a release that
-     *     would ignore the weight
+     * @return fails with {@link NotFound} or {@link InvalidArgument}
      */
     public CompletionStage<Void> setWeight(
             InstanceId id, OptionalInt weight, Optional<String> reason, CallContext context) {
