@@ -8,6 +8,7 @@ import io.tagbahn.text.TextFile;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,6 +32,10 @@ public final class SavedBytes {
     private static final int HEAD_BYTES = 512;
     private static final Pattern XML_ENCODING =
             Pattern.compile("\\s*+<\\?xml[^>]*?encoding\\s*+=\\s*+[\"']([A-Za-z][\\w.-]*+)");
+
+    /** XML in these encodings needs no byte order mark, because it starts with {@code <}; see appendix F of XML 1.0. */
+    private static final List<Charset> WIDE_XML = List.of(
+            StandardCharsets.UTF_32LE, StandardCharsets.UTF_32BE, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE);
 
     private SavedBytes() {}
 
@@ -83,7 +88,11 @@ public final class SavedBytes {
             }
             return DocumentText.decode(bytes, Charset.forName(declared.group(1)), meter);
         }
-        String text = DocumentText.decode(bytes, TextFile.charset(bytes), meter);
+        Charset charset = WIDE_XML.stream()
+                .filter(wide -> head(bytes).startsWith(head("<".getBytes(wide))))
+                .findFirst()
+                .orElseGet(() -> TextFile.charset(bytes));
+        String text = DocumentText.decode(bytes, charset, meter);
         int start = 0;
         while (text.startsWith("\uFEFF", start)) {
             start++;

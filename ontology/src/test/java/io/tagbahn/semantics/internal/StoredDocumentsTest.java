@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.semantics.RdfFormat;
+import io.tagbahn.semantics.StorableOntology;
+import java.nio.charset.Charset;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes store documents as text, so a newer parser must read them as the released one did. Jena 6.0 to 6.4 do not. */
 final class StoredDocumentsTest {
@@ -31,5 +35,23 @@ final class StoredDocumentsTest {
 
         assertThat(ontology.graph().stream().map(triple -> triple.getSubject() + " " + triple.getObject()))
                 .containsExactly(subject + " x:C");
+    }
+
+    /** RDF/XML is stored in the encoding of its file, and a restore uploads it again. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"UTF-8", "UTF-16", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE", "ISO-8859-1", "windows-1252"})
+    void storedXmlCanBeUploadedAgain(String encoding) {
+        Iri iri = new Iri("urn:shop");
+        byte[] document = ("<?xml version='1.0' encoding='" + encoding + "'?>" + XML
+                        + "<r:value>café</r:value></r:Description></r:RDF>")
+                .getBytes(Charset.forName(encoding));
+        Ontology stored = new OntologyParser().parse(iri, RdfFormat.RDF_XML, document);
+
+        StorableOntology restored = new OntologyReader().withIri(iri).read(document);
+
+        assertThat(restored.document()).isEqualTo(document);
+        assertThat(restored.ontology().graph().find().toList())
+                .isEqualTo(stored.graph().find().toList());
     }
 }
