@@ -110,10 +110,8 @@ class ExampleTest(unittest.TestCase):
         eventually(lambda: self.assertEqual({":Pintura"}, self.printed(r":galeria a (\S+)", "describe")))
 
     def test_the_health_checks_are_not_programs_that_would_block_a_drain(self):
-        service, program = documented("members")[3:5]
-
         def check():
-            rows = json.loads(self.example.execute(service, program, "callers", "--json"))["callers"]
+            rows = json.loads(self.example.get_from_container("http://node-1:8500/v1/callers"))["callers"]
             self.assertEqual({True}, {row["interactive"] for row in rows if row["query"] == "paintings"})
 
         eventually(check)
