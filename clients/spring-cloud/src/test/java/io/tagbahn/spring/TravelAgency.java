@@ -31,7 +31,6 @@ final class TravelAgency {
 
     private final SparqlSelector best = query("best.rq");
     private final SparqlSelector all = query("all.rq");
-    private final SparqlSelector named = query("named.rq");
     private final SemanticCopy copy;
     private final HttpCaller suppliers;
     private final RestClient client;
@@ -87,10 +86,11 @@ final class TravelAgency {
         return copy.select(selector).rows().stream().map(ProviderRow::texts).toList();
     }
 
-    ResponseEntity<String> book(String provider, String booking) {
+    ResponseEntity<String> book(String region, int party, String provider, String booking) {
+        SparqlSelector selector = best.with("region", new Iri(TRAVEL + region)).with("party", party);
         return client.post()
                 .uri("http://suppliers/book")
-                .attribute(TagbahnCalls.SELECTOR, named.with("supplier", new Iri(provider)))
+                .attribute(TagbahnCalls.SELECTOR, selector.with("provider", new Iri(provider)))
                 .body(booking)
                 .retrieve()
                 .toEntity(String.class);

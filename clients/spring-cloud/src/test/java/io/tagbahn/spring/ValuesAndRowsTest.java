@@ -508,11 +508,31 @@ class ValuesAndRowsTest {
                             Map.of("provider", TRAVEL + "acme", "name", "Acme", "fee", "4.5"),
                             Map.of("provider", TRAVEL + "zoe", "name", ODD_NAME, "fee", "6"));
 
-            assertThat(agency.book(TRAVEL + "zoe", "two beds").getBody()).isEqualTo("zoe");
+            assertThat(agency.book("alps", 2, TRAVEL + "zoe", "two beds").getBody())
+                    .isEqualTo("zoe");
             zoe.kill();
-            assertFailsWith(NotSent.class, () -> agency.book(TRAVEL + "zoe", "three beds"));
+            assertFailsWith(NotSent.class, () -> agency.book("alps", 2, TRAVEL + "zoe", "three beds"));
             assertThat(acme.received).doesNotContain("two beds", "three beds");
         }
+    }
+
+    @Test
+    void bookingOfTheGuideReachesOnlyTheVersionThatMadeTheOffer() throws Exception {
+        String facts = ":name 'Twin' ; :partyMax 500 ; :offers [ :region :%s ; :fee %d ]";
+        TravelSupplier offered = supply("twin", facts.formatted("coast", 4));
+        supply("twin", facts.formatted("coast", 6));
+        supply("twin", facts.formatted("desert", 1));
+        await().until(() -> copy.select(TravelAgency.query("all.rq").with("party", 2)).matches().stream()
+                        .filter(match -> match.row().texts().containsValue("Twin"))
+                        .count()
+                == 3);
+        TravelAgency agency = new TravelAgency(copy, caller(CONFIG));
+
+        for (int i = 0; i < 20; i++) {
+            agency.book("coast", 2, TRAVEL + "twin", "booking " + i);
+        }
+
+        assertThat(offered.received).hasSize(20);
     }
 
     /** An empty line in a block separates two excerpts. */
@@ -520,8 +540,7 @@ class ValuesAndRowsTest {
     void codeOfTheGuideIsFromTheApplication() throws IOException {
         Path root = Path.of("..", "..");
         StringBuilder sources = new StringBuilder();
-        for (String file : List.of(
-                "java/io/tagbahn/spring/TravelAgency.java", "resources/travel/best.rq", "resources/travel/named.rq")) {
+        for (String file : List.of("java/io/tagbahn/spring/TravelAgency.java", "resources/travel/best.rq")) {
             sources.append(Files.readString(
                     root.resolve("clients/spring-cloud/src/test").resolve(file)));
         }
