@@ -33,13 +33,14 @@ public enum Availability {
 
     /** Returns the availability of the best instance. */
     public static Availability ofBest(Stream<Instance> instances) {
-        return best(instances.map(Availability::of));
+        return best(instances::iterator, Availability::of);
     }
 
-    private static Availability best(Stream<Availability> all) {
+    /** Returns the availability of the best of some instances or results. */
+    public static <T> Availability best(Iterable<T> all, Function<T, Availability> availabilityOf) {
         Availability best = NONE;
-        for (Iterator<Availability> rest = all.iterator(); best != CONFIRMED && rest.hasNext(); ) {
-            Availability next = rest.next();
+        for (Iterator<T> rest = all.iterator(); best != CONFIRMED && rest.hasNext(); ) {
+            Availability next = availabilityOf.apply(rest.next());
             best = next.isBetterThan(best) ? next : best;
         }
         return best;
@@ -62,9 +63,8 @@ public enum Availability {
     /** Returns the first matches up to a limit. If later ones are more available than all of these, it returns the first of the best. */
     public static <T> List<T> limit(Collection<T> matches, int limit, Function<T, Availability> availabilityOf) {
         List<T> first = matches.stream().limit(limit).toList();
-        Availability ofFirst = best(first.stream().map(availabilityOf));
-        Availability ofAll =
-                ofFirst == CONFIRMED ? ofFirst : best(matches.stream().map(availabilityOf));
+        Availability ofFirst = best(first, availabilityOf);
+        Availability ofAll = ofFirst == CONFIRMED ? ofFirst : best(matches, availabilityOf);
         return ofAll.isBetterThan(ofFirst)
                 ? matches.stream()
                         .filter(match -> availabilityOf.apply(match) == ofAll)

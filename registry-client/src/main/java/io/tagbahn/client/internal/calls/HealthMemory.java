@@ -4,6 +4,8 @@ package io.tagbahn.client.internal.calls;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.calls.CallListener;
 import io.tagbahn.client.internal.runtime.CopyEngine;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -21,10 +23,8 @@ final class HealthMemory {
     /** The most groups in which one sweep looks for outliers. */
     private static final int GROUPS_MAX = 1_000;
 
-    /** Limits the memory of the lists that are kept for reuse. */
-    private static final int REUSED_LISTS_MAX = 128;
-
-    private static final int REUSED_HOSTS_MAX = 64;
+    /** The hosts of all lists that are kept for reuse. */
+    private static final int REUSED_HOSTS_MAX = 4_096;
 
     private final CallerContext context;
     private final HostFeed feed;
@@ -41,16 +41,34 @@ final class HealthMemory {
 
     /** Many values select the same hosts. A sweep or an ejection outdates these. */
     @GuardedBy("this")
-    private final Map<Integer, Grouped> recent = new HashMap<>();
+    private final Map<Key, Grouped> recent = new HashMap<>();
 
-    private record Grouped(HostList list, HostSet hosts, List<TrackedHost> members) {
+    @GuardedBy("this")
+    private int recentHosts;
 
-        boolean hasHostsOf(HostList other) {
-            return list.hosts().equals(other.hosts())
-                    && list.ranking().backups().equals(other.ranking().backups())
-                    && list.ranking().providers().equals(other.ranking().providers());
+    /** A list without its rows. Its hash reads only the ids, in their order. */
+    private record Key(List<Instance> hosts, List<List<Instance>> backups, Map<InstanceId, String> providers) {
+
+        @Override
+        public int hashCode() {
+            int hash = hashOf(0, hosts);
+            for (List<Instance> tier : backups) {
+                hash = hashOf(hash, tier);
+            }
+            return hash;
+        }
+
+        /** Similar ids have similar hashes, which a multiplier of 31 would not keep apart. */
+        private static int hashOf(int earlier, List<Instance> instances) {
+            int hash = earlier;
+            for (Instance instance : instances) {
+                hash = Integer.reverse(hash) * 31 + instance.id().hashCode();
+            }
+            return hash;
         }
     }
+
+    private record Grouped(HostSet hosts, List<TrackedHost> members) {}
 
     HealthMemory(CallerContext context, HostFeed feed) {
         this.context = context;
@@ -63,16 +81,18 @@ final class HealthMemory {
         HostRoster roster = new HostRoster(context.config(), context.nanos(), unreported, context.pool());
         roster.catchUpWhile(selection.lacksChangeFrom());
         HostList list = feed.usable(HostList.of(selection.answer().instances(), selection.ranking()));
-        int key = list.ranking().rows().keySet().hashCode();
+        Key key = new Key(list.hosts(), list.ranking().backups(), list.ranking().providers());
         Grouped known = recent.get(key);
-        if (known != null && known.hasHostsOf(list)) {
+        if (known != null) {
             roster.reuse(known.hosts(), list.ranking());
             known.members().forEach(host -> selectedNanos.put(host, OptionalLong.of(nowNanos)));
             return roster;
         }
         roster.listed(list);
-        if (recent.size() < REUSED_LISTS_MAX && list.ranking().rows().size() <= REUSED_HOSTS_MAX) {
-            recent.put(key, new Grouped(list, roster.hosts(), roster.members()));
+        int size = Math.max(list.hosts().size(), list.ranking().rows().size());
+        if (recentHosts + size <= REUSED_HOSTS_MAX) {
+            recent.put(key, new Grouped(roster.hosts(), roster.members()));
+            recentHosts += size;
         }
         for (List<TrackedHost> peers : roster.peerGroups()) {
             for (TrackedHost host : peers) {
@@ -99,12 +119,13 @@ final class HealthMemory {
         }
         List<List<TrackedHost>> groups = List.copyOf(peerGroups);
         peerGroups.clear();
-        recent.clear();
+        forgetLists();
         return groups;
     }
 
-    synchronized void ejectionsChanged() {
+    synchronized void forgetLists() {
         recent.clear();
+        recentHosts = 0;
     }
 
     synchronized List<TrackedHost> selectedSince(long sinceNanos) {

@@ -83,7 +83,7 @@ final class ValueRosters {
     }
 
     void ejectionsChanged() {
-        health.ejectionsChanged();
+        health.forgetLists();
     }
 
     /** Returns the hosts that values without a roster have selected recently. */

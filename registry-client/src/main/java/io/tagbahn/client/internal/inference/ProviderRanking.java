@@ -104,10 +104,15 @@ record ProviderRanking(List<Place> selected, List<Place> standIns, List<Place> b
             return new ProviderRanking(all, List.of(), List.of(), /* isFilled= */ false);
         }
         List<Place> places = placesOf(versions);
-        Set<Place> taken = Collections.newSetFromMap(new IdentityHashMap<>());
-        taken.addAll(choose(selector, places));
+        List<Place> chosen = choose(selector, places);
+        Set<Place> taken = Collections.newSetFromMap(new IdentityHashMap<>(chosen.size()));
+        boolean hasLost = false;
+        for (Place place : chosen) {
+            taken.add(place);
+            hasLost |= place.isLost();
+        }
         List<Place> standIns = new ArrayList<>();
-        if (taken.stream().anyMatch(Place::isLost)) {
+        if (hasLost) {
             // Such a provider may be dead, so it keeps no other out of the answer.
             for (Place confirmed : choose(
                     selector, places.stream().filter(place -> !place.isLost()).toList())) {
@@ -116,15 +121,21 @@ record ProviderRanking(List<Place> selected, List<Place> standIns, List<Place> b
                 }
             }
         }
-        List<Place> selected = places.stream().filter(taken::contains).toList();
-        places.removeIf(taken::contains);
+        List<Place> selected = new ArrayList<>(taken.size());
+        List<Place> backups = new ArrayList<>(BACKUPS_MAX);
+        int confirmedOthers = 0;
+        for (Place place : places) {
+            if (taken.contains(place)) {
+                selected.add(place);
+                continue;
+            }
+            if (!taken.isEmpty() && backups.size() < BACKUPS_MAX) {
+                backups.add(place);
+            }
+            confirmedOthers += place.availability() == Availability.CONFIRMED && !place.isLost() ? 1 : 0;
+        }
         // One beyond the last backup shows that all versions of that backup are known.
-        boolean isFilled = places.stream()
-                        .filter(place -> place.availability() == Availability.CONFIRMED && !place.isLost())
-                        .count()
-                > BACKUPS_MAX;
-        int backups = selected.isEmpty() ? 0 : Math.min(places.size(), BACKUPS_MAX);
-        return new ProviderRanking(selected, standIns, List.copyOf(places.subList(0, backups)), isFilled);
+        return new ProviderRanking(selected, standIns, backups, /* isFilled= */ confirmedOthers > BACKUPS_MAX);
     }
 
     private static List<Place> choose(SparqlSelector selector, List<Place> places) {
@@ -179,7 +190,7 @@ record ProviderRanking(List<Place> selected, List<Place> standIns, List<Place> b
     }
 
     private static Availability availabilityOf(List<SemanticMatch> matches) {
-        return Availability.ofBest(matches.stream().flatMap(match -> match.instances().stream()));
+        return Availability.best(matches, match -> Availability.best(match.instances(), Availability::of));
     }
 
     List<String> selectedProviders() {
@@ -201,9 +212,12 @@ record ProviderRanking(List<Place> selected, List<Place> standIns, List<Place> b
     /** Returns the selected places, and then each group of backups that share their calls. */
     List<List<Place>> tiers(SparqlSelector selector) {
         List<List<Place>> tiers = new ArrayList<>();
-        tiers.add(selected.stream().filter(place -> !standIns.contains(place)).toList());
+        tiers.add(new ArrayList<>(selected));
+        tiers.getFirst().removeAll(standIns);
+        List<Place> others = new ArrayList<>(standIns);
+        others.addAll(backups);
         Place previous = null;
-        for (Place place : Stream.concat(standIns.stream(), backups.stream()).toList()) {
+        for (Place place : others) {
             if (previous == null || !selector.hasTies() || place.rank() != previous.rank()) {
                 tiers.add(new ArrayList<>());
             }

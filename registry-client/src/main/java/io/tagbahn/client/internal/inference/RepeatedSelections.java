@@ -3,6 +3,7 @@ package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,8 +32,7 @@ final class RepeatedSelections {
     private sealed interface Key {}
 
     /** Holds hashes, because a selection may have thousands of providers. */
-    private record Selection(String text, boolean hasTies, int matchesHash, List<Integer> candidateHashes)
-            implements Key {}
+    private record Selection(String text, boolean hasTies, int matchesHash, int candidatesHash) implements Key {}
 
     private record Term(String text, boolean hasTies, String iri) implements Key {}
 
@@ -60,18 +60,21 @@ final class RepeatedSelections {
             return false;
         }
         // Each run of the reasoner makes a new list of descriptions.
-        Key selection = new Selection(
-                selector.text(),
-                selector.hasTies(),
-                hashOf(selected.matches()),
-                selected.lag().consulted().stream()
-                        .map(found -> Objects.hash(found.providers().selectionHash(), found.judged()))
-                        .toList());
+        int candidatesHash = 0;
+        for (Consulted found : selected.lag().consulted()) {
+            candidatesHash = Objects.hash(candidatesHash, found.providers().selectionHash(), found.judged());
+        }
+        Key selection = new Selection(selector.text(), selector.hasTies(), hashOf(selected.matches()), candidatesHash);
         List<Key> keys = new ArrayList<>(List.of(selection));
-        selector.terms().stream()
-                .filter(isProtected)
-                .forEach(iri -> keys.add(new Term(selector.text(), selector.hasTies(), iri)));
-        if (keys.stream().allMatch(key -> isRecent(key, nowNanos))) {
+        boolean isRecent = isRecent(selection, nowNanos);
+        // Every report has the terms of the query itself.
+        for (Object value : selector.boundTerms().values()) {
+            if (value instanceof Iri iri && isProtected.test(iri.value())) {
+                keys.add(new Term(selector.text(), selector.hasTies(), iri.value()));
+                isRecent &= isRecent(keys.getLast(), nowNanos);
+            }
+        }
+        if (isRecent) {
             return true;
         }
         if (sent.size() >= ENTRIES_MAX) {
