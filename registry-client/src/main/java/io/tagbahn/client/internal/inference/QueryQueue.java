@@ -36,16 +36,20 @@ public final class QueryQueue {
 
     /** Ordered by priority. */
     public enum Urgency {
-        AWAITED(1),
+        AWAITED(RUNNING_MAX, RUNNING_PER_TEXT_MAX),
         /** Leaves half of the threads free. */
-        REFRESH(2),
-        /** A call waits, but its values may be part of a flood. */
-        UNPROVEN(2);
+        REFRESH(RUNNING_MAX / 2, RUNNING_PER_TEXT_MAX / 2),
+        /** A call waits, but its values may be part of a flood, which must also leave half of the cores free. */
+        UNPROVEN(
+                RUNNING_MAX / 2,
+                Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, RUNNING_PER_TEXT_MAX / 2));
 
-        private final int divisor;
+        private final int runningMax;
+        private final int runningPerTextMax;
 
-        Urgency(int divisor) {
-            this.divisor = divisor;
+        Urgency(int runningMax, int runningPerTextMax) {
+            this.runningMax = runningMax;
+            this.runningPerTextMax = runningPerTextMax;
         }
     }
 
@@ -133,8 +137,8 @@ public final class QueryQueue {
 
     @GuardedBy("this")
     private boolean takeThread(String text, Urgency urgency) {
-        if (runningTexts.size() >= RUNNING_MAX / urgency.divisor
-                || Collections.frequency(runningTexts, text) >= RUNNING_PER_TEXT_MAX / urgency.divisor) {
+        if (runningTexts.size() >= urgency.runningMax
+                || Collections.frequency(runningTexts, text) >= urgency.runningPerTextMax) {
             return false;
         }
         if (runningTexts.isEmpty()) {
