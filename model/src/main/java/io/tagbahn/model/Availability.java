@@ -33,13 +33,17 @@ public enum Availability {
 
     /** Returns the availability of the best instance. */
     public static Availability ofBest(Stream<Instance> instances) {
-        return best(instances::iterator, Availability::of);
+        return best(instances.iterator(), Availability::of);
     }
 
     /** Returns the availability of the best of some instances or results. */
     public static <T> Availability best(Iterable<T> all, Function<T, Availability> availabilityOf) {
+        return best(all.iterator(), availabilityOf);
+    }
+
+    private static <T> Availability best(Iterator<T> rest, Function<T, Availability> availabilityOf) {
         Availability best = NONE;
-        for (Iterator<T> rest = all.iterator(); best != CONFIRMED && rest.hasNext(); ) {
+        while (best != CONFIRMED && rest.hasNext()) {
             Availability next = availabilityOf.apply(rest.next());
             best = next.isBetterThan(best) ? next : best;
         }
