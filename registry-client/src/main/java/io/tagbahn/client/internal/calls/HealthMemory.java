@@ -58,7 +58,7 @@ final class HealthMemory {
             return hash;
         }
 
-        /** Similar ids have similar hashes, which a multiplier of 31 would not keep apart. */
+        /** Similar ids have similar hashes, which a multiplier of 31 alone would not keep apart. */
         private static int hashOf(int earlier, List<Instance> instances) {
             int hash = earlier;
             for (Instance instance : instances) {
