@@ -98,7 +98,7 @@ spec:
                   matchLabels: {app.kubernetes.io/name: tagbahn}
       containers:
         - name: node
-          image: "tagbahn:0.9.0"
+          image: "tagbahn:0.10.0"
           imagePullPolicy: IfNotPresent
           resources:
             limits:

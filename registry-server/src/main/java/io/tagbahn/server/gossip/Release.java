@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 record Release(int major, int minor) implements Comparable<Release> {
 
     /** Set by {@code .ci/version.py}. */
-    private static final String VERSION = "0.9.0";
+    private static final String VERSION = "0.10.0";
 
     private static final Pattern FORMAT = Pattern.compile("(\\d{1,6})\\.(\\d{1,6})(\\D.*)?");
 
