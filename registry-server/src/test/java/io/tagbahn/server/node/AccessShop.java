@@ -4,7 +4,6 @@ package io.tagbahn.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.TokenRule;
 import io.tagbahn.model.Unauthorized;
@@ -34,6 +33,7 @@ import org.apache.thrift.TFieldIdEnum;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Type;
+import tools.jackson.databind.JsonNode;
 
 /** A node that requires tokens and serves every interface, with a shop whose services registered through several APIs. */
 final class AccessShop implements AutoCloseable {
@@ -139,15 +139,15 @@ final class AccessShop implements AutoCloseable {
                         "POST", "tokens", "{'scopes':['%s'],'limits':{%s}}".formatted(scopes, kind.limits))
                 .json();
         if (kind == TokenKind.REVOKED) {
-            succeed(full().http("DELETE", "tokens/" + created.findValue("id").asText(), ""));
+            succeed(full().http("DELETE", "tokens/" + created.findValue("id").asString(), ""));
         }
-        return created.get("token").asText();
+        return created.get("token").asString();
     }
 
     String createToken(String request) {
         TestingWeb.Answer created = full().send("POST", "tokens", request);
         succeed(Reply.of(created));
-        return created.json().get("token").asText();
+        return created.json().get("token").asString();
     }
 
     /** Returns the request for a token with these rules, which are separated by semicolons. */

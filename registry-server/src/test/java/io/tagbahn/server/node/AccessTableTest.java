@@ -8,8 +8,6 @@ import static io.tagbahn.server.node.AccessShop.succeed;
 import static io.tagbahn.server.node.AccessWrites.ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.node.AccessReads.Limits;
 import io.tagbahn.server.node.AccessReads.Read;
@@ -41,6 +39,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Each operation, through each interface, with each kind of token. The table's rows are in {@link AccessReads} and
@@ -143,12 +143,12 @@ final class AccessTableTest {
         }
         assertThat(labels(metrics, "service"))
                 .containsExactlyInAnyOrderElementsOf(
-                        summary.json().get("services").findValuesAsText("name"));
+                        summary.json().get("services").findValuesAsString("name"));
         assertThat(labels(metrics, "concept"))
                 .containsExactlyInAnyOrderElementsOf(client.send("GET", "concepts?ns=default&offered=true", "")
                         .json()
                         .get("concepts")
-                        .findValuesAsText("name"));
+                        .findValuesAsString("name"));
     }
 
     private static List<String> labels(Reply metrics, String name) {
@@ -488,7 +488,7 @@ final class AccessTableTest {
                 full.send("POST", "tokens", "{'scopes':['operate']}")
                         .json()
                         .findValue("id")
-                        .asText();
+                        .asString();
         };
         long generation = full.send("GET", "instances/" + TestingWeb.encoded(id), "")
                 .json()

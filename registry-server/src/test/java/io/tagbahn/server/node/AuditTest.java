@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.Unauthorized;
@@ -40,6 +37,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The audit log of operator actions. */
 class AuditTest {
@@ -65,7 +65,7 @@ class AuditTest {
     private static JsonNode read(String line) {
         try {
             return new ObjectMapper().readTree(line);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new AssertionError(line, e);
         }
     }
@@ -96,8 +96,8 @@ class AuditTest {
 
         List<JsonNode> written = written();
         assertThat(written)
-                .extracting(entry -> entry.get("operation").asText() + " "
-                        + entry.get("outcome").asText())
+                .extracting(entry -> entry.get("operation").asString() + " "
+                        + entry.get("outcome").asString())
                 .containsExactly(
                         "setStatus done",
                         "setStatus NotFound",
@@ -109,18 +109,18 @@ class AuditTest {
                         "deregister NotFound",
                         "deregister NotFound");
         assertThat(written)
-                .allSatisfy(entry -> assertThat(entry.path("from").asText()).startsWith("127.0.0.1:"));
+                .allSatisfy(entry -> assertThat(entry.path("from").asString()).startsWith("127.0.0.1:"));
         JsonNode drained = written.get(0);
-        assertThat(drained.get("who").asText()).isEqualTo("open");
-        assertThat(drained.get("caller").asText()).isEqualTo("deploy");
-        assertThat(drained.get("from").asText()).startsWith("127.0.0.1:");
-        assertThat(drained.get("instance").asText()).isEqualTo("i1");
-        assertThat(drained.get("status").asText()).isEqualTo("draining");
-        assertThat(drained.get("reason").asText()).isEqualTo("an \"upgrade\"");
-        assertThat(Instant.parse(drained.get("time").asText())).isAfter(Instant.EPOCH);
-        assertThat(written.get(1).get("error").asText()).isNotEmpty();
-        assertThat(written.get(2).get("bytes").asText()).isEqualTo(String.valueOf(DOCUMENT.length));
-        assertThat(written.get(6).get("instance").asText()).isEqualTo("i1");
+        assertThat(drained.get("who").asString()).isEqualTo("open");
+        assertThat(drained.get("caller").asString()).isEqualTo("deploy");
+        assertThat(drained.get("from").asString()).startsWith("127.0.0.1:");
+        assertThat(drained.get("instance").asString()).isEqualTo("i1");
+        assertThat(drained.get("status").asString()).isEqualTo("draining");
+        assertThat(drained.get("reason").asString()).isEqualTo("an \"upgrade\"");
+        assertThat(Instant.parse(drained.get("time").asString())).isAfter(Instant.EPOCH);
+        assertThat(written.get(1).get("error").asString()).isNotEmpty();
+        assertThat(written.get(2).get("bytes").asString()).isEqualTo(String.valueOf(DOCUMENT.length));
+        assertThat(written.get(6).get("instance").asString()).isEqualTo("i1");
     }
 
     @Test
@@ -134,12 +134,13 @@ class AuditTest {
 
         List<JsonNode> written = written();
         assertThat(written)
-                .extracting(entry -> entry.get("operation").asText() + " by "
-                        + entry.get("who").asText())
+                .extracting(entry -> entry.get("operation").asString() + " by "
+                        + entry.get("who").asString())
                 .containsExactly(
                         "bootstrapToken by bootstrap",
                         "deregister by " + first.token().id());
-        assertThat(written.get(0).get("token").asText()).isEqualTo(first.token().id());
+        assertThat(written.get(0).get("token").asString())
+                .isEqualTo(first.token().id());
     }
 
     @Test
@@ -164,12 +165,12 @@ class AuditTest {
 
         List<JsonNode> written = written();
         assertThat(written)
-                .extracting(entry -> entry.get("operation").asText())
+                .extracting(entry -> entry.get("operation").asString())
                 .containsExactly("bootstrapToken", "createToken", "revokeToken");
-        assertThat(written.get(1).get("limited").asText()).isEqualTo("to names [shop]");
-        assertThat(written.get(2).get("who").asText()).isEqualTo(first.token().id());
+        assertThat(written.get(1).get("limited").asString()).isEqualTo("to names [shop]");
+        assertThat(written.get(2).get("who").asString()).isEqualTo(first.token().id());
         assertThat(Files.readAllLines(folder.resolve("denied.log")))
-                .extracting(line -> read(line).get("who").asText())
+                .extracting(line -> read(line).get("who").asString())
                 .containsExactly("anonymous", first.token().id());
     }
 
@@ -229,8 +230,8 @@ class AuditTest {
         assertThat(line.lines()).hasSize(1);
         assertThat(line.length()).isLessThan(4_000);
         JsonNode read = read(line);
-        assertThat(read.get("who").asText()).isEqualTo("open");
-        assertThat(read.get("reason").asText()).startsWith("\"}\n{\"who\":\"root\"}\u0000\u2028");
+        assertThat(read.get("who").asString()).isEqualTo("open");
+        assertThat(read.get("reason").asString()).startsWith("\"}\n{\"who\":\"root\"}\u0000\u2028");
     }
 
     private static AuditEntry entry(String reason) {

@@ -4,7 +4,6 @@ package io.tagbahn.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Starts real nodes, sends them lookups and lists their callers over HTTP. */
 abstract class CallerListingFixture {
@@ -97,7 +97,7 @@ abstract class CallerListingFixture {
         callers(web, parameters)
                 .get("callers")
                 .forEach(row -> rows.add(
-                        row.get("caller").asText() + ": " + row.get("query").asText()));
+                        row.get("caller").asString() + ": " + row.get("query").asString()));
         return rows;
     }
 
@@ -120,7 +120,7 @@ abstract class CallerListingFixture {
         await().until(() -> {
             ask(web, caller, path);
             return callers(web, "unmet=true&ns=" + namespace)
-                    .findValuesAsText("caller")
+                    .findValuesAsString("caller")
                     .contains(caller);
         });
     }

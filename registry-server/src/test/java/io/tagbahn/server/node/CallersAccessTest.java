@@ -82,10 +82,11 @@ final class CallersAccessTest {
                         .json()
                         .get("callers"))
                 .anySatisfy(row -> {
-                    assertThat(row.get("caller").asText()).isEqualTo(caller);
-                    assertThat(row.get("interface").asText())
+                    assertThat(row.get("caller").asString()).isEqualTo(caller);
+                    assertThat(row.get("interface").asString())
                             .isEqualToIgnoringCase(read.name().split(" ", -1)[0]);
-                    assertThat(row.get("query").asText()).isEqualTo(read.name().contains("sparql") ? "*" : term);
+                    assertThat(row.get("query").asString())
+                            .isEqualTo(read.name().contains("sparql") ? "*" : term);
                     assertThat(row.get("services").toString()).contains("cards");
                 });
     }
@@ -112,7 +113,7 @@ final class CallersAccessTest {
                 assertThat(client.send("GET", "callers?" + filter, "")
                                 .json()
                                 .get("callers")
-                                .findValuesAsText("query"))
+                                .findValuesAsString("query"))
                         .as(filter)
                         .isSubsetOf("*");
             }
@@ -129,9 +130,9 @@ final class CallersAccessTest {
         succeed(full.http("GET", "services/shop/instances", ""));
         Client limited = shop.withToken(shop.createToken(AccessShop.rules("read namespace=edge name=shop")));
 
-        assertThat(full.send("GET", "callers", "").json().findValuesAsText("caller"))
+        assertThat(full.send("GET", "callers", "").json().findValuesAsString("caller"))
                 .containsExactly("vault");
-        assertThat(limited.send("GET", "callers?ns=edge", "").json().findValuesAsText("caller"))
+        assertThat(limited.send("GET", "callers?ns=edge", "").json().findValuesAsString("caller"))
                 .containsExactly("(hidden)");
     }
 }

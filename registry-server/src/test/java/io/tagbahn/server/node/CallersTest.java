@@ -45,7 +45,7 @@ final class CallersTest extends CallerListingFixture {
         assertThat(incomplete(web, "limit=2")).contains("Only 2 of 5 rows");
         for (String bad : List.of(
                 "concept=unknown", "limit=0", "sinceMillis=-1", "service=", "without=", "unmet=true&without=a")) {
-            assertThat(web.get("/v1/callers?" + bad).json().path("field").asText())
+            assertThat(web.get("/v1/callers?" + bad).json().path("field").asString())
                     .isEqualTo(bad.substring(0, bad.indexOf('=')));
         }
     }
@@ -208,7 +208,8 @@ final class CallersTest extends CallerListingFixture {
         ask(web, "checkout", "services/cards/instances?ns=staging");
         ask(web, "strict", "services/cards/instances?ns=staging&fallback=false");
         assertThat(rows(web, "without=cards-1")).containsExactly("checkout: cards");
-        assertThat(callers(web, "service=cards").findValuesAsText("namespace")).containsExactly("staging");
+        assertThat(callers(web, "service=cards").findValuesAsString("namespace"))
+                .containsExactly("staging");
 
         ok(web.put("/v1/instances/cards-2?ns=staging", "{'service':'cards','host':'127.0.0.9','port':81}"));
         assertThat(rows(web, "service=cards")).isEmpty();
@@ -235,7 +236,7 @@ final class CallersTest extends CallerListingFixture {
         ok(ask(web, "zonal", "catalog/service/payment?consistent&node-meta=zone:eu-1"));
         assertThat(ok(ask(web, "picky", "health/service/cards?consistent&ns=staging" + filter))
                         .json()
-                        .findValuesAsText("ID"))
+                        .findValuesAsString("ID"))
                 .containsExactly("cards-1");
 
         assertThat(ask(web, "wrong", "health/service/payment?filter=nonsense").status())
@@ -322,9 +323,9 @@ final class CallersTest extends CallerListingFixture {
         ok(ask(web, "checkout", "query?all=payment"));
         ok(web.put("/v1/instances/cards-1/status", "{'status':'draining'}"));
 
-        assertThat(callers(web, "without=cards-1").findValuesAsText("caller"))
+        assertThat(callers(web, "without=cards-1").findValuesAsString("caller"))
                 .containsExactly("both", "waiting")
-                .isEqualTo(web.delete("/v1/instances/cards-1?dryRun").json().findValuesAsText("caller"));
+                .isEqualTo(web.delete("/v1/instances/cards-1?dryRun").json().findValuesAsString("caller"));
     }
 
     @Test
@@ -343,7 +344,8 @@ final class CallersTest extends CallerListingFixture {
 
         assertThat(rows(web, "service=cards"))
                 .containsExactly("checkout: cards", "dashboard: cards", "prometheus: cards");
-        assertThat(callers(web, "service=cards").findValuesAsText("monitor")).containsExactly("false", "true", "true");
+        assertThat(callers(web, "service=cards").findValuesAsString("monitor"))
+                .containsExactly("false", "true", "true");
         assertThat(rows(web, "unmet=true")).containsExactly("checkout: cards");
     }
 
@@ -375,7 +377,7 @@ final class CallersTest extends CallerListingFixture {
                 .PUT(TestingWeb.body(TAXONOMY.replace("payment", "billing")))));
 
         for (String concept : List.of("payment", iri)) {
-            assertThat(callers(web, "concept=" + concept).findValuesAsText("caller"))
+            assertThat(callers(web, "concept=" + concept).findValuesAsString("caller"))
                     .containsExactly("by-iri", "by-name", "legacy");
         }
         assertThat(rows(web, "concept=billing")).contains("refunds: cards");
@@ -453,7 +455,7 @@ final class CallersTest extends CallerListingFixture {
     private static List<String> watching(TestingWeb web) {
         return callers(web, "").findParents("watching").stream()
                 .filter(row -> row.get("watching").asBoolean())
-                .map(row -> row.get("caller").asText())
+                .map(row -> row.get("caller").asString())
                 .toList();
     }
 }

@@ -5,7 +5,6 @@ import static io.tagbahn.server.node.TestingCaller.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.thrift.HeartbeatQuery;
 import io.tagbahn.thrift.LeaseRef;
 import io.tagbahn.thrift.ServicePeer;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
+import tools.jackson.databind.JsonNode;
 
 /** Restarts a node's process, and reads all its instances over every interface. An instance's port is its number. */
 @Tag("slow")

@@ -6,7 +6,6 @@ import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.disk.TokenInbox;
@@ -35,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** What a single node serves after a restart, with a real disk. */
 @Tag("extended")
@@ -105,11 +105,11 @@ class CheckpointTest {
     }
 
     private List<String> ids(String query) {
-        return web.get("/v1/instances" + query).json().path("instances").findValuesAsText("id");
+        return web.get("/v1/instances" + query).json().path("instances").findValuesAsString("id");
     }
 
     private String mark() {
-        return web.get("/v1/instances").json().path("degradedReason").asText("NONE");
+        return web.get("/v1/instances").json().path("degradedReason").asString("NONE");
     }
 
     private void awaitSaved(String id) {
@@ -133,7 +133,7 @@ class CheckpointTest {
 
             assertThat(mark()).isEqualTo("NONE");
             assertThat(ids("")).containsExactlyInAnyOrder("kept", "drained");
-            assertThat(web.get("/v1/instances/drained").json().path("status").asText())
+            assertThat(web.get("/v1/instances/drained").json().path("status").asString())
                     .isEqualTo("DRAINING");
         }
         assertThat(renews("kept", kept)).isTrue();
@@ -154,12 +154,13 @@ class CheckpointTest {
                 "{'service': 'db', 'host': '127.0.0.1', 'port': " + closedPort
                         + ", 'check': {'kind': 'TCP', 'intervalMillis': 500, 'down': 2}}");
         await().until(() ->
-                web.get("/v1/instances/down").json().path("status").asText().equals("OUT_OF_SERVICE"));
+                web.get("/v1/instances/down").json().path("status").asString().equals("OUT_OF_SERVICE"));
         node.close();
 
         start();
 
-        assertThat(web.get("/v1/instances/down").json().path("status").asText()).isEqualTo("OUT_OF_SERVICE");
+        assertThat(web.get("/v1/instances/down").json().path("status").asString())
+                .isEqualTo("OUT_OF_SERVICE");
     }
 
     @Tag("slow")
@@ -226,8 +227,8 @@ class CheckpointTest {
         start();
 
         JsonNode result = web.get("/v1/query?all=cards&not=canary").json();
-        assertThat(result.findValuesAsText("id")).as(result.toString()).containsExactly("stable");
-        assertThat(result.path("degradedReason").asText()).isEqualTo("INCOMPLETE");
+        assertThat(result.findValuesAsString("id")).as(result.toString()).containsExactly("stable");
+        assertThat(result.path("degradedReason").asString()).isEqualTo("INCOMPLETE");
     }
 
     @Test
@@ -261,7 +262,7 @@ class CheckpointTest {
             assertThat(web.get("/v1/instances?ns=prod")
                             .json()
                             .path("degradedReason")
-                            .asText("NONE"))
+                            .asString("NONE"))
                     .isEqualTo("NONE");
             assertThat(mark()).isEqualTo("EXPIRY_PAUSED");
         }
@@ -433,7 +434,7 @@ class CheckpointTest {
         start();
 
         Supplier<List<String>> found =
-                () -> web.get("/v1/query?all=cards&ns=prod").json().findValuesAsText("id");
+                () -> web.get("/v1/query?all=cards&ns=prod").json().findValuesAsString("id");
         assertThat(found.get()).containsExactly("spare-1");
 
         assertThat(renews("copy-1", generation)).isTrue();
@@ -534,7 +535,7 @@ class CheckpointTest {
         await().until(() -> send("GET", "/v1/tokens", "", root).status() == 200);
         JsonNode created =
                 send("POST", "/v1/tokens", "{'scopes': ['register']}", root).json();
-        String token = created.path("token").asText();
+        String token = created.path("token").asString();
         long generation = send(
                         "PUT",
                         "/v1/instances/cards-1",
@@ -544,7 +545,7 @@ class CheckpointTest {
                 .json()
                 .path("generation")
                 .asLong();
-        assertThat(send("DELETE", "/v1/tokens/" + created.findValue("id").asText(), "", root)
+        assertThat(send("DELETE", "/v1/tokens/" + created.findValue("id").asString(), "", root)
                         .status())
                 .isLessThan(300);
         node.close();

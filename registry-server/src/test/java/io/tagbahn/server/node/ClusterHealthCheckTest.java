@@ -3,7 +3,6 @@ package io.tagbahn.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.health.probe.TestingGrpc;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Health checks of real servers, observed through lookups. */
 @Tag("slow")
@@ -113,7 +113,7 @@ class ClusterHealthCheckTest {
         caller.register(TestingCaller.instance("plain", "s", "127.0.0.1", 1));
         TestingCluster.eventually(() -> asked.get() > 2);
         assertThat(allHandOut("web", "grpc", "tcp", "plain")).isTrue();
-        assertThat(listed("b", "web").path("health").asText()).isEqualTo("PASSING");
+        assertThat(listed("b", "web").path("health").asString()).isEqualTo("PASSING");
         assertThat(listed("b", "plain").has("health")).isFalse();
 
         webStatus.set(503);
@@ -122,12 +122,12 @@ class ClusterHealthCheckTest {
         TestingCluster.eventually(() -> allHandOut("plain"));
         for (String node : cluster.ids()) {
             JsonNode web = listed(node, "web");
-            assertThat(web.path("health").asText()).isEqualTo("FAILING");
-            assertThat(web.path("healthReason").asText()).isEqualTo("HTTP 503");
-            assertThat(web.path("status").asText()).isEqualTo("OUT_OF_SERVICE");
-            assertThat(web.path("ownStatus").asText()).isEqualTo("UP");
-            assertThat(listed(node, "grpc").path("healthReason").asText()).isEqualTo("not serving (2)");
-            assertThat(listed(node, "tcp").path("healthReason").asText()).isEqualTo("connection refused");
+            assertThat(web.path("health").asString()).isEqualTo("FAILING");
+            assertThat(web.path("healthReason").asString()).isEqualTo("HTTP 503");
+            assertThat(web.path("status").asString()).isEqualTo("OUT_OF_SERVICE");
+            assertThat(web.path("ownStatus").asString()).isEqualTo("UP");
+            assertThat(listed(node, "grpc").path("healthReason").asString()).isEqualTo("not serving (2)");
+            assertThat(listed(node, "tcp").path("healthReason").asString()).isEqualTo("connection refused");
         }
 
         webStatus.set(204);
@@ -135,7 +135,7 @@ class ClusterHealthCheckTest {
         grpc.set("", 1);
         TestingCluster.eventually(() -> allHandOut("web", "plain"));
         TestingCluster.eventually(
-                () -> listed("a", "grpc").path("health").asText().equals("PASSING"));
+                () -> listed("a", "grpc").path("health").asString().equals("PASSING"));
         assertThat(idsAt("a")).as("the operator's word is another").doesNotContain("grpc");
         caller.setStatus("grpc", InstanceStatus.UP, null);
         TestingCluster.eventually(() -> allHandOut("web", "grpc", "plain"));
@@ -192,7 +192,7 @@ class ClusterHealthCheckTest {
                         .status())
                 .isBetween(200, 201);
         JsonNode check = listed("a", "web").path("check");
-        assertThat(check.path("kind").asText()).isEqualTo("HTTP");
+        assertThat(check.path("kind").asString()).isEqualTo("HTTP");
         assertThat(check.path("timeoutMillis").asInt()).isEqualTo(500);
         assertThat(check.path("tls").asBoolean(true)).isFalse();
         TestingCluster.eventually(() -> asked.get() > 0);
@@ -203,7 +203,7 @@ class ClusterHealthCheckTest {
                 .isBetween(200, 201);
         assertThat(listed("a", "web").path("check").path("tls").asBoolean()).isTrue();
         TestingCluster.eventually(
-                () -> listed("a", "web").path("health").asText().equals("FAILING"));
+                () -> listed("a", "web").path("health").asString().equals("FAILING"));
         String failing = "SELECT ?i { ?i <https://tagbahn.io/ns#healthReason> ?why }";
         assertThat(http.get("/v1/sparql?query=" + TestingWeb.encoded(failing))
                         .response()
@@ -233,7 +233,7 @@ class ClusterHealthCheckTest {
         cluster.start("a");
         cluster.at("a").register(webInstance());
         TestingCluster.eventually(
-                () -> listed("a", "web").path("healthReason").asText().contains("blocked by health.deny"));
+                () -> listed("a", "web").path("healthReason").asString().contains("blocked by health.deny"));
         assertThat(listed("a", "web").has("health")).isFalse();
         assertThat(allHandOut("web")).isTrue();
         assertThat(asked).hasValue(0);
@@ -253,13 +253,13 @@ class ClusterHealthCheckTest {
                 .isTrue();
         for (int i = 0; i < 6; i++) {
             cluster.at("a").register(webInstance().setId("web" + i));
-            assertThat(http.get("/v1/instances/web" + i).json().path("health").asText())
+            assertThat(http.get("/v1/instances/web" + i).json().path("health").asString())
                     .isNotEqualTo("PASSING");
         }
         TestingCluster.eventually(() -> allHandOut());
 
         webStatus.set(200);
         TestingCluster.eventually(() -> idsAt("a").size() == 7);
-        assertThat(listed("a", "hidden").path("health").asText()).isEqualTo("PASSING");
+        assertThat(listed("a", "hidden").path("health").asString()).isEqualTo("PASSING");
     }
 }

@@ -122,14 +122,14 @@ final class ConceptNamesTest {
 
     private static Set<String> ids(Answer answer) {
         assertThat(answer.status()).as(answer.response().body()).isEqualTo(200);
-        return Set.copyOf(answer.json().path("matches").findValuesAsText("id"));
+        return Set.copyOf(answer.json().path("matches").findValuesAsString("id"));
     }
 
     private static String tokenLimitedTo(String limits) {
         return send("POST", "/v1/tokens", "{'scopes':['read','register'],'limits':" + limits + "}", operator)
                 .json()
                 .path("token")
-                .asText();
+                .asString();
     }
 
     @ParameterizedTest
@@ -145,8 +145,8 @@ final class ConceptNamesTest {
         List<String> found = new ArrayList<>();
         answer.json()
                 .path("concepts")
-                .forEach(each -> found.add(each.path("name").asText() + " "
-                        + each.path("instances").asText("?")));
+                .forEach(each -> found.add(each.path("name").asString() + " "
+                        + each.path("instances").asString("?")));
         return found;
     }
 
@@ -155,7 +155,7 @@ final class ConceptNamesTest {
         String token = send("POST", "/v1/tokens", "{'scopes':['register']}", operator)
                 .json()
                 .path("token")
-                .asText();
+                .asString();
 
         assertThat(concepts("concept=payment&counts=false", token)).containsExactly("payment ?");
         for (String query : List.of("concept=payment", "search=pay&counts=false")) {
@@ -177,7 +177,7 @@ final class ConceptNamesTest {
         assertThat(get("/v1/concepts?concept=card-payment")
                         .json()
                         .at("/concepts/0/parents/0")
-                        .asText())
+                        .asString())
                 .isEqualTo("https://shop.example/ns#payment");
         for (String bad : List.of("parent=nope", "limit=10001", "search=" + "x".repeat(256))) {
             assertThat(get("/v1/concepts?" + bad).status()).as(bad).isEqualTo(400);
@@ -196,7 +196,7 @@ final class ConceptNamesTest {
         put("urn:gift", "concepts: {voucher: {is-a: 'shop:payment'}}", "");
         try {
             String query = "/v1/query?all=voucher&substitutes";
-            assertThat(get(query).json().findValuesAsText("id")).containsExactly("both", "tagged");
+            assertThat(get(query).json().findValuesAsString("id")).containsExactly("both", "tagged");
             Answer limited = send("GET", query, "", tokenLimitedTo("{'concepts':['urn:gift#voucher']}"));
             assertThat(limited.json().path("total").asInt(-1)).isZero();
         } finally {
@@ -223,7 +223,7 @@ final class ConceptNamesTest {
                 + TestingWeb.encoded("PREFIX tb: <https://tagbahn.io/ns#> SELECT DISTINCT ?id { " + pattern
                         + " . ?i tb:id ?id } ORDER BY ?id"));
         assertThat(answer.status()).as(answer.response().body()).isEqualTo(200);
-        return answer.json().findValuesAsText("value");
+        return answer.json().findValuesAsString("value");
     }
 
     @Test
@@ -277,7 +277,7 @@ final class ConceptNamesTest {
 
     private static Answer nextMail(Answer last) {
         Answer next =
-                get("/v1/watch?concept=mail&token=" + last.json().path("token").asText());
+                get("/v1/watch?concept=mail&token=" + last.json().path("token").asString());
         assertThat(next.json().path("changed").asBoolean())
                 .as(next.response().body())
                 .isTrue();

@@ -60,7 +60,7 @@ final class ConcurrentChangesTest {
                                 .status()
                         == 200);
 
-        assertThat(consul("b").json("health/checks/web?consistent").findValuesAsText("CheckID"))
+        assertThat(consul("b").json("health/checks/web?consistent").findValuesAsString("CheckID"))
                 .containsAll(acknowledged);
     }
 
@@ -79,8 +79,7 @@ final class ConcurrentChangesTest {
                         .send("GET", "apps/SHOP/1", "")
                         .json()
                         .findValue("metadata")
-                        .fieldNames())
-                .toIterable()
+                        .propertyNames())
                 .containsAll(acknowledged);
     }
 

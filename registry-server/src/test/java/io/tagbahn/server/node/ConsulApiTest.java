@@ -4,7 +4,6 @@ package io.tagbahn.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.TestingWeb.Answer;
@@ -33,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Type;
+import tools.jackson.databind.JsonNode;
 
 /** Consul's API and DNS domain on one node that requires tokens for writes. Each test has its own service names. */
 final class ConsulApiTest {
@@ -88,7 +88,7 @@ final class ConsulApiTest {
     }
 
     private static String statusOf(String checkId) {
-        return consul.json("agent/checks").path(checkId).path("Status").asText();
+        return consul.json("agent/checks").path(checkId).path("Status").asString();
     }
 
     @Test
@@ -111,7 +111,7 @@ final class ConsulApiTest {
                 .json();
         assertThat(instance.path("persistent").asBoolean()).isTrue();
         assertThat(instance.path("weight").asInt()).isEqualTo(300);
-        assertThat(own("GET", "lookups?tag=z", "").json().findValuesAsText("id"))
+        assertThat(own("GET", "lookups?tag=z", "").json().findValuesAsString("id"))
                 .containsExactly("a/1@10-0-0-1");
 
         consul.put("agent/service/deregister/a/1", "");
@@ -127,7 +127,7 @@ final class ConsulApiTest {
         consul.register("{'Name':'same'}");
         second.register("{'Name':'same'}");
         second.register("{'Name':'same','ID':'unique'}");
-        assertThat(consul.json("catalog/service/same").findValuesAsText("ServiceAddress"))
+        assertThat(consul.json("catalog/service/same").findValuesAsString("ServiceAddress"))
                 .containsExactly("10.0.0.1", "10.0.0.2", "10.0.0.2");
         assertThat(consul.json("agent/services").has("unique")).isFalse();
         assertThat(second.json("agent/services").path("same").path("Port").asInt(-1))
@@ -136,7 +136,8 @@ final class ConsulApiTest {
         consul.put("agent/service/deregister/unique", "");
         consul.put("agent/service/deregister/same", "");
         consul.put("agent/service/deregister/same", "");
-        assertThat(consul.json("catalog/service/same").findValuesAsText("Node")).containsExactly("10-0-0-2");
+        assertThat(consul.json("catalog/service/same").findValuesAsString("Node"))
+                .containsExactly("10-0-0-2");
     }
 
     @ParameterizedTest
@@ -167,7 +168,7 @@ final class ConsulApiTest {
         assertThat(own("GET", "instances/pay@10-0-0-1", "")
                         .json()
                         .path("status")
-                        .asText())
+                        .asString())
                 .isEqualTo("OUT_OF_SERVICE");
 
         consul.put("agent/check/pass/service:pay:1", "");
@@ -176,7 +177,7 @@ final class ConsulApiTest {
         assertThat(own("GET", "instances/pay@10-0-0-1", "")
                         .json()
                         .path("health")
-                        .asText())
+                        .asString())
                 .isEqualTo("PASSING");
         assertThat(resolve("_pay._tcp.service.dc1", Type.SRV)).containsExactly("0 7 1 0a000001.addr.consul.");
 
@@ -186,16 +187,16 @@ final class ConsulApiTest {
         assertThat(consul.get("agent/health/service/id/pay").status()).isEqualTo(429);
 
         consul.put("agent/check/update/service:pay:1", "{'Status':'critical','Output':'disk full'}");
-        assertThat(consul.json("health/state/critical?filter=ServiceID==pay").findValuesAsText("Output"))
+        assertThat(consul.json("health/state/critical?filter=ServiceID==pay").findValuesAsString("Output"))
                 .containsExactly("disk full");
         assertThat(own("GET", "instances/pay@10-0-0-1", "")
                         .json()
                         .path("healthReason")
-                        .asText())
+                        .asString())
                 .isEqualTo("check service:pay:1: disk full");
 
         consul.put("agent/check/deregister/service:pay:1", "");
-        assertThat(own("GET", "services/pay/instances", "").json().findValuesAsText("id"))
+        assertThat(own("GET", "services/pay/instances", "").json().findValuesAsString("id"))
                 .hasSize(1);
         assertThat(consul.tryPut("agent/check/pass/service:pay:1", "").status()).isEqualTo(404);
     }
@@ -211,7 +212,7 @@ final class ConsulApiTest {
                 .toList();
         writes.forEach(CompletableFuture::join);
         consul.register("{'Name':'many'}");
-        assertThat(consul.json("health/checks/many").findValuesAsText("CheckID"))
+        assertThat(consul.json("health/checks/many").findValuesAsString("CheckID"))
                 .hasSize(12);
 
         consul.put("agent/service/register?replace-existing-checks", "{'Name':'many'}");
@@ -255,12 +256,12 @@ final class ConsulApiTest {
         assertThat(consul.json("agent/checks")
                         .path("_service_maintenance:db")
                         .path("Notes")
-                        .asText())
+                        .asString())
                 .isEqualTo("new disk");
         assertThat(own("GET", "instances/db@10-0-0-1", "")
                         .json()
                         .path("operatorStatus")
-                        .asText())
+                        .asString())
                 .isEqualTo("OUT_OF_SERVICE");
 
         consul.put("agent/service/deregister/db", "");
@@ -277,7 +278,7 @@ final class ConsulApiTest {
         own("PUT", "instances/n2", "{'service':'native','host':'10.0.0.7','port':2,'status':'DRAINING'}");
         assertThat(consul.ids("native?consistent")).containsExactly("n1", "n2");
         assertThat(consul.ids("native?passing&node-meta=zone:z1")).containsExactly("n1");
-        assertThat(consul.json("health/checks/native").findValuesAsText("Status"))
+        assertThat(consul.json("health/checks/native").findValuesAsString("Status"))
                 .containsExactly("passing", "critical");
         assertThat(consul.json("agent/services").has("n1")).isFalse();
         assertThat(resolve("EU.native.service", Type.A)).containsExactly("10.0.0.1");
@@ -298,7 +299,7 @@ final class ConsulApiTest {
                 "catalog/register",
                 "{'Node':'far','Address':'db.example','Service':{'Service':'ext','Port':5},"
                         + check.formatted("critical") + "}");
-        assertThat(own("GET", "instances/ext@far", "").json().path("status").asText())
+        assertThat(own("GET", "instances/ext@far", "").json().path("status").asString())
                 .isEqualTo("OUT_OF_SERVICE");
         consul.put("catalog/register", "{'Node':'far','Address':'db.example'," + check.formatted("passing") + "}");
         assertThat(consul.ids("ext?passing")).containsExactly("ext");
@@ -322,7 +323,7 @@ final class ConsulApiTest {
                   by-wallet: {is-a: payment, tags: [wallet]}
                 """);
 
-        assertThat(waiting.join().json().findValuesAsText("ID")).containsExactly("adyen", "paypal", "stripe");
+        assertThat(waiting.join().json().findValuesAsString("ID")).containsExactly("adyen", "paypal", "stripe");
         assertThat(resolve("Payment.service", Type.A)).containsExactly("10.0.0.1", "10.0.0.3");
         assertThat(consul.json("catalog/services").has("payment")).isFalse();
         assertThat(consul.json("catalog/services?concepts").path("payment").toString())
@@ -334,7 +335,7 @@ final class ConsulApiTest {
     @Test
     void tokensAndTheirLimitsApply() throws IOException {
         Answer created = own("POST", "tokens", "{'scopes':['read','register'],'limits':{'names':['mine']}}");
-        TestingConsul limited = consul.with(created.json().path("token").asText());
+        TestingConsul limited = consul.with(created.json().path("token").asString());
         consul.register("{'Name':'theirs','Check':{'TTL':'1h'}}");
         assertThat(consul.ids("theirs")).hasSize(1);
 
@@ -378,7 +379,7 @@ final class ConsulApiTest {
             List.of("database", "vault")
                     .forEach(name -> admin.register("{'Name':'" + name + "','Namespace':'common'}"));
             Answer created = own(admin, "POST", "tokens", "{'scopes':['read'],'limits':{'names':['mine','database']}}");
-            TestingConsul limited = admin.with(created.json().path("token").asText());
+            TestingConsul limited = admin.with(created.json().path("token").asString());
 
             assertThat(limited.json("catalog/services").toString()).isEqualTo("{\"mine\":[]}");
             assertThat(limited.ids("theirs")).isEmpty();

@@ -4,7 +4,6 @@ package io.tagbahn.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.tagbahn.server.node.TestingWeb.Answer;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Every field in the body of a write to Consul's API is honoured or refused. */
 @Tag("extended")
@@ -137,8 +137,8 @@ final class ConsulFieldsTest {
     }
 
     private static void awaitCheck(String expected) {
-        await().untilAsserted(() -> assertThat(check().path("Status").asText() + " "
-                        + check().path("Output").asText())
+        await().untilAsserted(() -> assertThat(check().path("Status").asString() + " "
+                        + check().path("Output").asString())
                 .startsWith(expected));
     }
 
@@ -317,7 +317,7 @@ final class ConsulFieldsTest {
         accepted("ttl", "'OutputMaxSize':4");
         consul.put("agent/check/update/c", "{'Status':'passing','Output':'caf\u00e9 is open'}");
         awaitCheck("passing");
-        assertThat(check().path("Output").asText()).isEqualTo("caf");
+        assertThat(check().path("Output").asString()).isEqualTo("caf");
     }
 
     @Test
@@ -345,11 +345,11 @@ final class ConsulFieldsTest {
                     .containsExactly("full");
         }
         assertThat(consul.json("catalog/service/shop?filter=ServiceEnableTagOverride==false")
-                        .findValuesAsText("ServiceID"))
+                        .findValuesAsString("ServiceID"))
                 .containsExactly("plain");
         JsonNode instance = consul.json("instances/full@127-0-0-1");
         assertThat(instance.at("/namedPorts/grpc").asInt()).isEqualTo(9);
-        assertThat(instance.at("/locality/zone").asText()).isEqualTo("z1");
+        assertThat(instance.at("/locality/zone").asString()).isEqualTo("z1");
     }
 
     @Test

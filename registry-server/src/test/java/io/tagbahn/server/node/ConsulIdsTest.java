@@ -4,7 +4,6 @@ package io.tagbahn.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.TestingWeb.Answer;
 import io.tagbahn.server.node.disk.TokenInbox;
@@ -29,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.xbill.DNS.Type;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The ids and nodes that Consul's callers choose. The tokens of {@code blog} and {@code orders} are each limited to that
@@ -68,7 +68,7 @@ final class ConsulIdsTest {
     private static TestingConsul limitedTo(String name) {
         String body = "{'scopes':['read','register','operate'],'limits':{'names':['" + name + "']}}";
         return admin.with(
-                own(admin, "POST", "/v1/tokens", body).json().path("token").asText());
+                own(admin, "POST", "/v1/tokens", body).json().path("token").asString());
     }
 
     @AfterEach
@@ -96,7 +96,7 @@ final class ConsulIdsTest {
     }
 
     private static List<String> instanceIds() {
-        return own(admin, "GET", "/v1/instances", "").json().findValuesAsText("id");
+        return own(admin, "GET", "/v1/instances", "").json().findValuesAsString("id");
     }
 
     private static TestingConsul caller(String token) {
@@ -120,10 +120,11 @@ final class ConsulIdsTest {
         owner.put("agent/check/pass/beat", "");
         blog.put("agent/check/fail/beat", "");
         assertThat(admin.ids("orders?passing")).containsExactly("orders");
-        assertThat(owner.json("agent/checks").at("/beat/Status").asText()).isEqualTo("passing");
+        assertThat(owner.json("agent/checks").at("/beat/Status").asString()).isEqualTo("passing");
 
         blog.put("agent/check/deregister/beat", "");
-        assertThat(admin.json("agent/checks").at("/beat/ServiceName").asText()).isEqualTo("orders");
+        assertThat(admin.json("agent/checks").at("/beat/ServiceName").asString())
+                .isEqualTo("orders");
     }
 
     /** An empty {@code tag} selects everything, but makes the registry look at each instance. */
@@ -158,7 +159,7 @@ final class ConsulIdsTest {
                 assertThat(reader.json("health/state/" + state + "?consistent"))
                         .as(where)
                         .containsExactlyElementsOf(checks.stream()
-                                .filter(check -> check.path("Status").asText().equals(state))
+                                .filter(check -> check.path("Status").asString().equals(state))
                                 .toList());
             }
         }
@@ -194,7 +195,7 @@ final class ConsulIdsTest {
                 () -> owner.register("{'Name':'orders','Port':2}"));
         owner.register("{'Name':'orders','Port':3}");
 
-        assertThat(admin.json("health/service/orders?passing").findValuesAsText("Port"))
+        assertThat(admin.json("health/service/orders?passing").findValuesAsString("Port"))
                 .containsExactly("3");
         assertThat(owner.json("agent/service/orders").path("Port").asInt()).isEqualTo(3);
         assertThat(owner.json("agent/services").at("/orders/Port").asInt()).isEqualTo(3);
@@ -204,7 +205,7 @@ final class ConsulIdsTest {
                 .isEqualTo(3);
 
         owner.put("agent/check/register", "{'Name':'added','ServiceID':'orders','TTL':'1h'}");
-        assertThat(admin.json("health/checks/orders").findValuesAsText("CheckID"))
+        assertThat(admin.json("health/checks/orders").findValuesAsString("CheckID"))
                 .containsExactly("added");
         // An unlimited token replaces an earlier holder of the id, so this may be denied.
         blog.tryPut("agent/service/deregister/orders", "");
@@ -227,7 +228,7 @@ final class ConsulIdsTest {
         blog.put("agent/service/maintenance/orders?enable=true&reason=backup", "");
         own(blog, "DELETE", "/v1/instances/orders@10-0-0-1", "");
         blog.register("{'Name':'blog','ID':'orders'}");
-        assertThat(blog.json("health/checks/blog").findValuesAsText("Notes")).containsExactly("backup");
+        assertThat(blog.json("health/checks/blog").findValuesAsString("Notes")).containsExactly("backup");
         own(blog, "DELETE", "/v1/instances/orders@10-0-0-1", "");
 
         orders.register("{'Name':'orders'}");
@@ -317,10 +318,10 @@ final class ConsulIdsTest {
 
     private static void assertNode(String name, String address, String rack) {
         JsonNode nodes = admin.json("catalog/nodes?consistent");
-        assertThat(nodes.findValuesAsText("Address")).containsExactly(address);
-        assertThat(nodes.at("/0/Meta/rack").asText()).isEqualTo(rack);
+        assertThat(nodes.findValuesAsString("Address")).containsExactly(address);
+        assertThat(nodes.at("/0/Meta/rack").asString()).isEqualTo(rack);
         assertThat(admin.json("catalog/nodes?node-meta=rack:other")).isEmpty();
-        assertThat(admin.json("catalog/node/" + name).at("/Node/Address").asText())
+        assertThat(admin.json("catalog/node/" + name).at("/Node/Address").asString())
                 .isEqualTo(address);
         assertThat(dns.udp(name + ".node.consul.", Type.A).answers())
                 .extracting(answer -> answer.rdataToString())
@@ -395,10 +396,10 @@ final class ConsulIdsTest {
 
         admin.put("agent/service/deregister/orders", "");
         admin.register("{'Name':'orders','Address':'10.2.0.2','Port':80}");
-        assertThat(admin.json("catalog/service/orders").findValuesAsText("ServiceAddress"))
+        assertThat(admin.json("catalog/service/orders").findValuesAsString("ServiceAddress"))
                 .containsExactly("10.2.0.1", "10.2.0.2");
         admin.put("agent/service/deregister/orders@10-0-0-2", "");
-        assertThat(admin.json("catalog/service/orders").findValuesAsText("ServiceAddress"))
+        assertThat(admin.json("catalog/service/orders").findValuesAsString("ServiceAddress"))
                 .containsExactly("10.2.0.2");
     }
 

@@ -4,7 +4,6 @@ package io.tagbahn.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.server.node.TestingWeb.Answer;
 import java.io.IOException;
 import java.net.http.HttpRequest;
@@ -27,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The query parameters, headers and DNS names of Consul 1.22's reference. Each is honoured or refused. {@link
@@ -221,7 +221,7 @@ final class ConsulReferenceTest {
             agent/members?filter=Name!=n1                    | Name        | ''
             """)
     void selectsAndSorts(String path, String field, String values) {
-        assertThat(String.join(" ", consul.json(path).findValuesAsText(field)).strip())
+        assertThat(String.join(" ", consul.json(path).findValuesAsString(field)).strip())
                 .isEqualTo(values);
     }
 
@@ -353,11 +353,11 @@ final class ConsulReferenceTest {
     void anAgentReturnsAnAddressAsItWasSent(String sent, String inCatalog) {
         TestingConsul agent = consul.from("10.0.0.5");
         agent.register("{'Name':'till','Address':'%s'}".formatted(sent));
-        assertThat(agent.json("agent/services").at("/till/Address").asText("absent"))
+        assertThat(agent.json("agent/services").at("/till/Address").asString("absent"))
                 .isEqualTo(sent);
-        assertThat(agent.json("agent/service/till").path("Address").asText("absent"))
+        assertThat(agent.json("agent/service/till").path("Address").asString("absent"))
                 .isEqualTo(sent);
-        assertThat(agent.json("catalog/service/till").findValuesAsText("ServiceAddress"))
+        assertThat(agent.json("catalog/service/till").findValuesAsString("ServiceAddress"))
                 .containsExactly(inCatalog);
     }
 
@@ -426,7 +426,7 @@ final class ConsulReferenceTest {
         other.register("{'Name':'mail','ID':'mail-x','Port':1}");
         Answer first = other.get("agent/service/mail-x");
         String hash = first.header("x-consul-contenthash");
-        assertThat(first.json().path("ContentHash").asText()).isNotEmpty().isEqualTo(hash);
+        assertThat(first.json().path("ContentHash").asString()).isNotEmpty().isEqualTo(hash);
 
         Answer changed = wokenBy(
                 "agent/service/mail-x?hash=" + hash, () -> other.register("{'Name':'mail','ID':'mail-x','Port':2}"));

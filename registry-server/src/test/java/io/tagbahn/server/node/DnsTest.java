@@ -73,7 +73,7 @@ class DnsTest {
                 .hasSize(1);
 
         TestingWeb web = new TestingWeb(at.node().httpAddress().orElseThrow());
-        assertThat(web.get("/v1/callers?without=i1").json().findValuesAsText("query"))
+        assertThat(web.get("/v1/callers?without=i1").json().findValuesAsString("query"))
                 .containsExactly("books");
         assertThat(web.get("/v1/callers?without=i2").json().get("callers")).isEmpty();
     }
@@ -84,7 +84,7 @@ class DnsTest {
         at.caller().register(instance("i6", "atlases", "2001:db8::1", 8_080));
         TestingWeb web = new TestingWeb(at.node().httpAddress().orElseThrow());
         Function<String, List<String>> stranded =
-                id -> web.delete("/v1/instances/" + id + "?dryRun").json().findValuesAsText("query");
+                id -> web.delete("/v1/instances/" + id + "?dryRun").json().findValuesAsString("query");
 
         assertThat(data(at.dns().udp("atlases.service.tagbahn.", Type.A))).hasSize(1);
         assertThat(stranded.apply("i4")).containsExactly("atlases");

@@ -5,7 +5,6 @@ import static io.tagbahn.server.node.TestingCaller.instance;
 import static io.tagbahn.server.node.TestingWeb.encoded;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.thrift.ServicePeer;
 import java.io.IOException;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
+import tools.jackson.databind.JsonNode;
 
 /** Queries the case study through every API, over real sockets, while one host drains and returns. */
 @Tag("extended")
@@ -119,7 +119,7 @@ class DrainingEverywhereTest {
         ways.put(
                 "targets for Prometheus",
                 () -> StreamSupport.stream(web.get("/v1/sd").json().spliterator(), false)
-                        .map(each -> each.path("targets").get(0).asText().replace(":80", ""))
+                        .map(each -> each.path("targets").get(0).asString().replace(":80", ""))
                         .collect(Collectors.toSet()));
         ways.put("SPARQL by meaning", () -> selected(web, BY_MEANING));
         ways.put("SPARQL by status", () -> selected(web, BY_STATUS));
@@ -161,7 +161,7 @@ class DrainingEverywhereTest {
     }
 
     private static Set<String> values(JsonNode json, String field) {
-        return Set.copyOf(json.findValuesAsText(field));
+        return Set.copyOf(json.findValuesAsString(field));
     }
 
     private static Set<String> addresses(TestingDns dns, String name) {

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.TestingWeb.Answer;
@@ -34,6 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Eureka's API on one node that requires tokens. Each test has its own applications. */
 @Tag("extended")
@@ -78,16 +78,16 @@ final class EurekaApiTest {
     }
 
     private static List<String> nativeIds(String service) {
-        return other("GET", "services/" + service + "/instances", "").json().findValuesAsText("id");
+        return other("GET", "services/" + service + "/instances", "").json().findValuesAsString("id");
     }
 
     private static TestingEureka withNewToken(String request) {
-        return eureka.with(other("POST", "tokens", request).json().path("token").asText());
+        return eureka.with(other("POST", "tokens", request).json().path("token").asString());
     }
 
     private static JsonNode inDelta(String id) {
         return eureka.json("apps/delta").findParents("instanceId").stream()
-                .filter(instance -> instance.path("instanceId").asText().equals(id))
+                .filter(instance -> instance.path("instanceId").asString().equals(id))
                 .findFirst()
                 .orElseThrow();
     }
@@ -117,8 +117,8 @@ final class EurekaApiTest {
         assertThat(eureka.json("instances/Web-1:orders:8080").path("instance")).isEqualTo(found);
         assertThat(nativeIds("orders")).as("not UP").isEmpty();
         JsonNode own = other("GET", "instances/orders%2FWeb-1:orders:8080", "").json();
-        assertThat(own.findValuesAsText("port")).containsExactly("8443");
-        assertThat(own.findValuesAsText("zone")).containsExactly("eu-1a");
+        assertThat(own.findValuesAsString("port")).containsExactly("8443");
+        assertThat(own.findValuesAsString("zone")).containsExactly("eu-1a");
     }
 
     @Test
@@ -141,7 +141,7 @@ final class EurekaApiTest {
         assertThat(eureka.status("DELETE", "apps/BEAT/a")).isEqualTo(200);
         assertThat(List.of("PUT", "DELETE", "GET")).allMatch(method -> eureka.status(method, "apps/BEAT/a") == 404);
         assertThat(eureka.status("GET", "apps/BEAT")).isEqualTo(404);
-        assertThat(inDelta("a").path("actionType").asText()).isEqualTo("DELETED");
+        assertThat(inDelta("a").path("actionType").asString()).isEqualTo("DELETED");
     }
 
     @Test
@@ -318,15 +318,15 @@ final class EurekaApiTest {
         assertThat(other("GET", "health/service/wallet", "").json()).hasSize(1);
         assertThat(eureka.values("apps/ADYEN/n%2F1", "zone")).containsExactly("west");
         assertThat(eureka.status("PUT", "apps/ADYEN/n%2F1/metadata?a=1")).isEqualTo(400);
-        assertThat(inDelta("w").path("actionType").asText()).isEqualTo("ADDED");
+        assertThat(inDelta("w").path("actionType").asString()).isEqualTo("ADDED");
 
         other(
                 "PUT",
                 "ontologies/urn:shop",
                 "ontology: urn:shop\nconcepts:\n  payment:\n    services: [Adyen, stripe, wallet]");
         assertThat(eureka.values("vips/payment", "app")).containsExactly("ADYEN", "STRIPE", "WALLET");
-        assertThat(inDelta("w").path("actionType").asText()).isEqualTo("MODIFIED");
-        assertThat(inDelta("w").path("vipAddress").asText()).isEqualTo("wallet,payment");
+        assertThat(inDelta("w").path("actionType").asString()).isEqualTo("MODIFIED");
+        assertThat(inDelta("w").path("vipAddress").asString()).isEqualTo("wallet,payment");
         assertThat(eureka.status("GET", "apps/PAYMENT")).isEqualTo(404);
 
         eureka.register("PAYMENT", "real", ",'vipAddress':'payment'");
@@ -391,8 +391,8 @@ final class EurekaApiTest {
                  'eureka.vipAddress':'forged,bank','eureka.port':'x','eureka.countryId':'y','@class':'z'}}""");
         await().until(() -> eureka.status("GET", "apps/FORGED/f") == 200);
         JsonNode found = eureka.json("apps/FORGED/f").path("instance");
-        assertThat(found.path("vipAddress").asText()).isEqualTo("forged");
-        assertThat(found.at("/dataCenterInfo/name").asText()).isEqualTo("MyOwn");
+        assertThat(found.path("vipAddress").asString()).isEqualTo("forged");
+        assertThat(found.at("/dataCenterInfo/name").asString()).isEqualTo("MyOwn");
         assertThat(found.at("/port/$").asInt()).isEqualTo(1);
         assertThat(found.path("metadata")).isEmpty();
     }

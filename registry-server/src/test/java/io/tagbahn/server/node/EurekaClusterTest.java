@@ -52,7 +52,7 @@ final class EurekaClusterTest {
 
         TestingEureka restarted = at("c");
         TestingWeb.Answer first = await().until(() -> restarted.send("GET", "apps", ""), each -> each.status() != 503);
-        assertThat(first.json().findValuesAsText("instanceId")).containsExactly("1", "3");
+        assertThat(first.json().findValuesAsString("instanceId")).containsExactly("1", "3");
         TestingWeb.Answer delta = restarted.send("GET", "apps/delta", "");
         assertThat(delta.status() + delta.response().body()).isEqualTo("403");
     }

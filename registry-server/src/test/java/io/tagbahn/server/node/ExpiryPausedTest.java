@@ -109,7 +109,7 @@ class ExpiryPausedTest {
         assertThat(web.get("/v1/services/nobody/instances").status()).isEqualTo(404);
         for (String path :
                 List.of("instances", "services", "services/books/instances", "lookups?tag=books", "watch?tag=books")) {
-            assertThat(web.get("/v1/" + path).json().path("degradedReason").asText())
+            assertThat(web.get("/v1/" + path).json().path("degradedReason").asString())
                     .as(path)
                     .isEqualTo("EXPIRY_PAUSED");
         }

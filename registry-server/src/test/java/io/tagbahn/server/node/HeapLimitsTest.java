@@ -70,7 +70,7 @@ class HeapLimitsTest {
                     .header("content-type", "application/json")
                     .POST(TestingWeb.body("{'scopes':['read']}")));
 
-            assertThat(refused.json().path("detail").asText()).contains("tokens would exceed their limit", "-Xmx");
+            assertThat(refused.json().path("detail").asString()).contains("tokens would exceed their limit", "-Xmx");
         }
     }
 
@@ -93,7 +93,7 @@ class HeapLimitsTest {
             assertThat(web.post("/v1/watch", "{'all':['cards']" + " ".repeat(30_000) + "}")
                             .json()
                             .path("detail")
-                            .asText())
+                            .asString())
                     .contains("-Xmx");
             assertThat(web.get("/v1/status").status()).isEqualTo(200);
 

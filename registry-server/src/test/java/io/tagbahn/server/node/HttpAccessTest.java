@@ -5,7 +5,6 @@ import static io.tagbahn.server.node.TestingWeb.encoded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.TestingWeb.Answer;
 import io.tagbahn.server.node.disk.TokenInbox;
@@ -37,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Authorization on the HTTP port with no token, a token limited to the name "shop" and to books, and a full token. */
 final class HttpAccessTest {
@@ -68,7 +68,7 @@ final class HttpAccessTest {
         web = new TestingWeb(node.httpAddress().orElseThrow());
         await().until(() -> get("/v1/tokens", full).status() == 200);
         String asked = "{'scopes':['read','register'],'limits':{'names':['shop'],'concepts':['" + NS + "Book']}}";
-        limited = send("POST", "/v1/tokens", asked, full).json().path("token").asText();
+        limited = send("POST", "/v1/tokens", asked, full).json().path("token").asString();
         try (AccessCaller operator = new AccessCaller(node, full)) {
             operator.putOntology();
             operator.register("s", "shop", NS + "Book", NS + "Work");
@@ -164,9 +164,8 @@ final class HttpAccessTest {
                 .path("paths")
                 .properties()
                 .forEach(path -> path.getValue()
-                        .fieldNames()
-                        .forEachRemaining(
-                                method -> documented.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
+                        .propertyNames()
+                        .forEach(method -> documented.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
         assertThat(documented).isNotEmpty();
         assertThat(calls()).extracting(Call::operation).containsAll(documented);
     }
@@ -295,8 +294,8 @@ final class HttpAccessTest {
             do {
                 JsonNode page = get("/v1/instances?limit=1" + (cursor.isEmpty() ? "" : "&cursor=" + cursor), limited)
                         .json();
-                page.get("instances").forEach(each -> told.add(each.get("id").asText()));
-                cursor = page.path("nextCursor").asText();
+                page.get("instances").forEach(each -> told.add(each.get("id").asString()));
+                cursor = page.path("nextCursor").asString();
                 assertThat(Base64.getUrlDecoder().decode(cursor.replaceFirst("^1\\.", "")))
                         .asString(StandardCharsets.UTF_8)
                         .doesNotContain("hidden");

@@ -3,7 +3,6 @@ package io.tagbahn.server.node;
 
 import static io.tagbahn.server.node.TestingWeb.encoded;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.server.node.TestingWeb.Answer;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A new node for each test, with an HTTP client and a Thrift client. */
 abstract class HttpApiFixture {
@@ -49,7 +49,7 @@ abstract class HttpApiFixture {
 
     static List<String> ids(JsonNode instances) {
         List<String> ids = new ArrayList<>();
-        instances.forEach(each -> ids.add(each.get("id").asText()));
+        instances.forEach(each -> ids.add(each.get("id").asString()));
         return ids;
     }
 

@@ -7,7 +7,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.server.node.TestingWeb.Answer;
 import io.tagbahn.thrift.LeaseRef;
 import java.io.IOException;
@@ -25,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The HTTP API of a real node. */
 final class HttpApiTest extends HttpApiFixture {
@@ -39,8 +39,8 @@ final class HttpApiTest extends HttpApiFixture {
         assertThat(ids(web.get("/v1/services/livros/instances").json().get("instances")))
                 .containsExactly("i/1");
         JsonNode whole = web.get("/v1/instances/i%2F1").json();
-        assertThat(whole.get("tags").get(0).asText()).isEqualTo(NS + "Livro");
-        assertThat(whole.get("metadata").get("v").asText()).isEqualTo("1");
+        assertThat(whole.get("tags").get(0).asString()).isEqualTo(NS + "Livro");
+        assertThat(whole.get("metadata").get("v").asString()).isEqualTo("1");
         assertThat(whole.get("leaseLeftMillis").asLong()).isBetween(1L, 30_000L);
         assertThat(caller.heartbeat(new LeaseRef("i/1", generation)).getUnknown())
                 .isEmpty();
@@ -98,12 +98,12 @@ final class HttpApiTest extends HttpApiFixture {
             if (granted.status() != 200) {
                 refused++;
                 assertThat(granted.status()).as("seed %d: '%s'", seed, text).isEqualTo(400);
-                assertThat(granted.json().get("field").asText()).isEqualTo("id");
-                assertThat(granted.json().get("detail").asText()).isNotEmpty();
+                assertThat(granted.json().get("field").asString()).isEqualTo("id");
+                assertThat(granted.json().get("detail").asString()).isNotEmpty();
                 continue;
             }
-            assertThat(granted.json().get("instanceId").asText()).isEqualTo(text);
-            assertThat(web.get(path).json().get("id").asText()).isEqualTo(text);
+            assertThat(granted.json().get("instanceId").asString()).isEqualTo(text);
+            assertThat(web.get(path).json().get("id").asString()).isEqualTo(text);
             assertThat(caller.discover("s" + i).get(0).getInstance().getId()).isEqualTo(text);
             assertThat(web.put(
                                     path + "/lease?generation="
@@ -153,7 +153,7 @@ final class HttpApiTest extends HttpApiFixture {
             assertThat(web.get("/v1/sd?near=zone=" + first.getKey())
                             .json()
                             .at("/0/labels/__meta_tagbahn_id")
-                            .asText())
+                            .asString())
                     .isEqualTo(first.getValue());
         }
         assertThat(ids(list("/v1/instances?status=draining"))).containsExactly("c");
@@ -213,8 +213,8 @@ final class HttpApiTest extends HttpApiFixture {
                     .json();
             page.get(name)
                     .forEach(each -> all.add(
-                            each.isTextual() ? each.asText() : each.get("id").asText()));
-            cursor = page.path("nextCursor").asText();
+                            each.isString() ? each.asString() : each.get("id").asString()));
+            cursor = page.path("nextCursor").asString();
         } while (!cursor.isEmpty());
         return all;
     }
@@ -227,9 +227,9 @@ final class HttpApiTest extends HttpApiFixture {
                 .isEqualTo(204);
 
         JsonNode seen = web.get("/v1/instances/a").json();
-        assertThat(seen.get("status").asText()).isEqualTo("DRAINING");
-        assertThat(seen.get("ownStatus").asText()).isEqualTo("UP");
-        assertThat(seen.get("operatorReason").asText()).isEqualTo("kernel");
+        assertThat(seen.get("status").asString()).isEqualTo("DRAINING");
+        assertThat(seen.get("ownStatus").asString()).isEqualTo("UP");
+        assertThat(seen.get("operatorReason").asString()).isEqualTo("kernel");
         assertThat(web.get("/v1/services/s/instances").status()).isEqualTo(404);
         assertThat(web.get("/v1/sd").json()).isEmpty();
         assertThat(web.put("/v1/instances/b/status", "{'status':'draining'}").problem())
@@ -249,8 +249,8 @@ final class HttpApiTest extends HttpApiFixture {
                 .json()
                 .get("matches")
                 .get(0);
-        assertThat(match.get("degree").asText()).isEqualTo("SPECIALISES");
-        assertThat(match.get("explanation").get(0).asText()).contains("subClassOf");
+        assertThat(match.get("degree").asString()).isEqualTo("SPECIALISES");
+        assertThat(match.get("explanation").get(0).asString()).contains("subClassOf");
         assertThat(ids(match.get("instances"))).containsExactly("a");
         Answer document = web.get(path);
         assertThat(document.response().body()).isEqualTo(TURTLE);
@@ -279,10 +279,10 @@ final class HttpApiTest extends HttpApiFixture {
         JsonNode all = web.get("/v1/sd").json();
         assertThat(all).hasSize(2);
         JsonNode one = web.get("/v1/sd?tag=t&port=metrics").json().get(0);
-        assertThat(one.get("targets").get(0).asText()).isEqualTo("10.0.0.1:9");
-        assertThat(one.get("labels").get("__meta_tagbahn_metadata_git_sha").asText())
+        assertThat(one.get("targets").get(0).asString()).isEqualTo("10.0.0.1:9");
+        assertThat(one.get("labels").get("__meta_tagbahn_metadata_git_sha").asString())
                 .isEqualTo("x");
-        assertThat(one.get("labels").get("__meta_tagbahn_service").asText()).isEqualTo("s");
+        assertThat(one.get("labels").get("__meta_tagbahn_service").asString()).isEqualTo("s");
         assertThat(web.get("/v1/sd?service=other&port=metrics").json()).isEmpty();
         assertThat(web.get("/v1/sd?service=nobody").json()).isEmpty();
     }
@@ -290,7 +290,7 @@ final class HttpApiTest extends HttpApiFixture {
     @Test
     void aLongPollEndsWithTheChange() throws Exception {
         register("a", "s", "");
-        String token = web.get("/v1/watch?tag=s").json().get("token").asText();
+        String token = web.get("/v1/watch?tag=s").json().get("token").asString();
         CompletableFuture<Answer> waiting = CompletableFuture.supplyAsync(
                 () -> web.get("/v1/watch?tag=s&waitMillis=20000&token=" + encoded(token)));
         register("b", "s", "");
@@ -299,7 +299,7 @@ final class HttpApiTest extends HttpApiFixture {
         assertThat(told.get("changed").asBoolean()).isTrue();
         assertThat(ids(told.get("tags").get(0).get("instances"))).containsExactlyInAnyOrder("a", "b");
         JsonNode nothing = web.get("/v1/watch?tag=s&waitMillis=0&token="
-                        + encoded(told.get("token").asText()))
+                        + encoded(told.get("token").asString()))
                 .json();
         assertThat(nothing.get("changed").asBoolean()).isFalse();
     }
@@ -311,20 +311,20 @@ final class HttpApiTest extends HttpApiFixture {
         assertThat(first.get("reset").asBoolean()).isTrue();
         register("b", "t", "");
         JsonNode next = web.get("/v1/catalog?waitMillis=5000&token="
-                        + encoded(first.get("token").asText()))
+                        + encoded(first.get("token").asString()))
                 .json();
-        assertThat(next.get("added").get(0).asText()).isEqualTo("t");
+        assertThat(next.get("added").get(0).asString()).isEqualTo("t");
     }
 
     @Test
     void unknownInputIsRejectedByName() {
         Answer parameter = web.get("/v1/services?perfix=a");
         assertThat(parameter.status()).isEqualTo(400);
-        assertThat(parameter.json().get("field").asText()).isEqualTo("perfix");
-        assertThat(parameter.json().get("detail").asText()).contains("prefix");
-        assertThat(web.get("/v1/services?limit=1&limit=2").json().get("field").asText())
+        assertThat(parameter.json().get("field").asString()).isEqualTo("perfix");
+        assertThat(parameter.json().get("detail").asString()).contains("prefix");
+        assertThat(web.get("/v1/services?limit=1&limit=2").json().get("field").asString())
                 .isEqualTo("limit");
-        assertThat(register("a", "s", ",'tag':['t']").json().get("field").asText())
+        assertThat(register("a", "s", ",'tag':['t']").json().get("field").asString())
                 .isEqualTo("tag");
         assertThat(web.send(web.request("/v1/heartbeats").POST(TestingWeb.body("{'leases':[]}")))
                         .status())
@@ -336,7 +336,7 @@ final class HttpApiTest extends HttpApiFixture {
         register("a", "s", "");
         Answer late = web.send(web.request("/v1/services/s/instances").header("Tagbahn-Deadline-Millis", "0"));
         assertThat(late.status()).isEqualTo(503);
-        assertThat(late.json().get("signal").asText()).isEqualTo("STOP");
+        assertThat(late.json().get("signal").asString()).isEqualTo("STOP");
         for (String header : List.of(
                 "Tagbahn-Deadline-Millis: soon",
                 "Tagbahn-Criticality: very",
@@ -345,7 +345,7 @@ final class HttpApiTest extends HttpApiFixture {
             String[] parts = header.split(": ", -1);
             Answer refused = web.send(web.request("/v1/services/s/instances").header(parts[0], parts[1]));
             assertThat(refused.status()).as(header).isEqualTo(400);
-            assertThat(refused.json().get("field").asText()).isEqualToIgnoringCase(parts[0]);
+            assertThat(refused.json().get("field").asString()).isEqualToIgnoringCase(parts[0]);
         }
     }
 
@@ -377,7 +377,7 @@ final class HttpApiTest extends HttpApiFixture {
         assertThat(refusals).hasSize(1);
         Answer refused = refusals.get(0);
         assertThat(refused.header("retry-after")).isEqualTo("1");
-        assertThat(refused.json().get("signal").asText()).isEqualTo("RETRY_AFTER");
+        assertThat(refused.json().get("signal").asString()).isEqualTo("RETRY_AFTER");
         assertThat(refused.json().get("retryAfterMillis").asLong()).isPositive();
         assertThat(heartbeatAroundARead("greedy")).contains("HTTP/1.1 200");
         assertEventSourceIsToldToRetry("greedy");

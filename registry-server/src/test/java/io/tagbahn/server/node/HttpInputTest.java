@@ -4,8 +4,6 @@ package io.tagbahn.server.node;
 import static io.tagbahn.server.node.TestingWeb.encoded;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tagbahn.server.node.TestingWeb.Answer;
 import io.tagbahn.thrift.Locality;
 import io.tagbahn.thrift.RegisterQuery;
@@ -24,6 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.xml.sax.InputSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Ordinary mistakes and awkward text, sent to the HTTP API and the SPARQL endpoint. */
 @Tag("extended")
@@ -65,8 +65,8 @@ final class HttpInputTest {
         JsonNode warnings = register("doubtful", "doubtful", fields).json().get("warnings");
 
         assertThat(warnings).hasSize(1);
-        assertThat(warnings.at("/0/tag").asText()).isEqualTo(subject);
-        assertThat(warnings.at("/0/message").asText()).contains(message);
+        assertThat(warnings.at("/0/tag").asString()).isEqualTo(subject);
+        assertThat(warnings.at("/0/message").asString()).contains(message);
     }
 
     @Test
@@ -105,8 +105,8 @@ final class HttpInputTest {
     void hostErrorNamesThePartToRemove(String host, String advice) {
         JsonNode problem = register("hosted", "hosted", "'host':'" + host + "'").json();
 
-        assertThat(problem.get("field").asText()).isEqualTo("host");
-        assertThat(problem.get("detail").asText()).contains(advice);
+        assertThat(problem.get("field").asString()).isEqualTo("host");
+        assertThat(problem.get("detail").asString()).contains(advice);
     }
 
     @ParameterizedTest
@@ -130,7 +130,7 @@ final class HttpInputTest {
         Answer answer = web.get(path);
 
         assertThat(answer.problem()).isEqualTo("no-such-path");
-        assertThat(answer.json().get("detail").asText()).endsWith(advice);
+        assertThat(answer.json().get("detail").asString()).endsWith(advice);
     }
 
     @Test
@@ -140,7 +140,7 @@ final class HttpInputTest {
                 .POST(TestingWeb.body("{}")));
 
         assertThat(answer.status()).isEqualTo(415);
-        assertThat(answer.json().get("detail").asText()).contains("'Content-Type: application/json'");
+        assertThat(answer.json().get("detail").asString()).contains("'Content-Type: application/json'");
     }
 
     @Test
@@ -149,7 +149,7 @@ final class HttpInputTest {
 
         assertThat(web.get("/v1/matches?concept=urn:x:Card&mode=specialize")
                         .json()
-                        .findValuesAsText("id"))
+                        .findValuesAsString("id"))
                 .containsExactly("spelt");
     }
 
@@ -175,7 +175,7 @@ final class HttpInputTest {
 
         Map.of("", "till-1", "up", "till-1", "draining", "till-2", "out-of-service", "till-3")
                 .forEach((status, expected) -> assertThat(
-                                web.get(path + "status=" + status).json().findValuesAsText(id))
+                                web.get(path + "status=" + status).json().findValuesAsString(id))
                         .containsExactly(expected));
     }
 
@@ -233,7 +233,7 @@ final class HttpInputTest {
         assertThat(new ObjectMapper()
                         .readTree(json)
                         .at("/results/bindings/0/v/value")
-                        .asText())
+                        .asString())
                 .isEqualTo("=a\u0001\"\u2028");
         Answer refused = web.send(
                 web.request("/v1/sparql").header("content-type", "a\t\"b").POST(TestingWeb.body("")));
@@ -276,7 +276,7 @@ final class HttpInputTest {
         Answer answer = sparql(query, "application/rdf+xml, application/json");
 
         assertThat(answer.status()).as(answer.response().body()).isEqualTo(400);
-        assertThat(answer.json().get("detail").asText())
+        assertThat(answer.json().get("detail").asString())
                 .contains(advice)
                 .doesNotContain("Exception", "java.", "Encountered", "expecting");
     }

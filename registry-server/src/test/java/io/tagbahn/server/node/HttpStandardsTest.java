@@ -4,7 +4,6 @@ package io.tagbahn.server.node;
 import static io.tagbahn.server.node.TestingWeb.encoded;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.server.node.TestingWeb.Answer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** What proxies, caches and stock clients rely on: RFC 9110 and RFC 9112. */
 @Tag("extended")
@@ -99,7 +99,7 @@ final class HttpStandardsTest {
 
     @Test
     void everyCompleteRequestIsAnsweredAfterAHalfClose() throws IOException {
-        String token = web.get("/v1/watch?tag=none").json().get("token").asText();
+        String token = web.get("/v1/watch?tag=none").json().get("token").asString();
         String requests = request("GET /metrics", "")
                 + request("GET /health/live", "")
                 + request("GET /v1/watch?tag=none&waitMillis=50&token=" + encoded(token), "")
@@ -195,7 +195,7 @@ final class HttpStandardsTest {
         web.put("/v1/instances/-/status" + query, "{'status':'draining'}");
 
         JsonNode registered = web.get("/v1/instances/" + encoded(id)).json();
-        assertThat(registered.get("status").asText()).isEqualTo("DRAINING");
+        assertThat(registered.get("status").asString()).isEqualTo("DRAINING");
         assertThat(web.get("/v1/instances/other" + query).status()).isEqualTo(400);
         assertThat(web.get("/v1/instances/-" + query + "&id=other").status()).isEqualTo(400);
     }

@@ -4,7 +4,6 @@ package io.tagbahn.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.server.node.TestingWeb.Answer;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Makes random changes to a random taxonomy, and compares each impact report with what lookups and watches then show. */
 @Tag("slow")
@@ -91,7 +91,7 @@ final class ImpactDifferentialTest {
 
             assertThat(impact.get("omitted").asInt()).isZero();
             impact.get("changes")
-                    .forEach(change -> kindsSeen.add(change.get("kind").asText()));
+                    .forEach(change -> kindsSeen.add(change.get("kind").asString()));
             assertLookups(impact, before, lookups(taxonomy.names()), oldFormerNames, context);
             watches.forEach(watch -> assertWatch(impact, watch, context));
         }
@@ -184,7 +184,7 @@ final class ImpactDifferentialTest {
                         namespace + " " + name,
                         new TreeSet<>(
                                 until(first, first.request(path).header("tagbahn-caller-kind", "person"), all -> true)
-                                        .findValuesAsText("service")));
+                                        .findValuesAsString("service")));
             }
         }
         return found;
@@ -192,16 +192,16 @@ final class ImpactDifferentialTest {
 
     private static Set<String> texts(JsonNode array) {
         Set<String> texts = new TreeSet<>();
-        array.forEach(text -> texts.add(text.asText()));
+        array.forEach(text -> texts.add(text.asString()));
         return texts;
     }
 
     private static Set<String> services(JsonNode impact, String kind, String key) {
         Set<String> services = new TreeSet<>();
         for (JsonNode change : impact.get("changes")) {
-            if (change.get("kind").asText().equals(kind)
-                    && key.equals(change.path("namespace").asText() + " "
-                            + change.get("concept").asText())) {
+            if (change.get("kind").asString().equals(kind)
+                    && key.equals(change.path("namespace").asString() + " "
+                            + change.get("concept").asString())) {
                 services.addAll(texts(change.get("services")));
             }
         }
@@ -246,8 +246,8 @@ final class ImpactDifferentialTest {
                     }
                 });
         assertThat(impact.get("changes"))
-                .filteredOn(change -> change.get("kind").asText().equals("concept-removed"))
-                .map(change -> change.get("concept").asText())
+                .filteredOn(change -> change.get("kind").asString().equals("concept-removed"))
+                .map(change -> change.get("concept").asString())
                 .as(context)
                 .hasSameElementsAs(removed);
     }
@@ -274,7 +274,7 @@ final class ImpactDifferentialTest {
                     + pick(NAMESPACES) + "&limit=" + (1_000 + number);
             String caller = "caller-" + number;
             JsonNode result = until(second, second.request(path).header("tagbahn-caller", caller), all -> true);
-            Watch watch = new Watch(caller, path, result.get("token").asText(), instances(result));
+            Watch watch = new Watch(caller, path, result.get("token").asString(), instances(result));
             var _ = second.client().sendAsync(poll(watch, 45_000).build(), HttpResponse.BodyHandlers.discarding());
             watches.add(watch);
         }
@@ -291,14 +291,14 @@ final class ImpactDifferentialTest {
         Map<String, String> services = new HashMap<>();
         result.findParents("service")
                 .forEach(instance -> services.put(
-                        instance.get("id").asText(), instance.get("service").asText()));
+                        instance.get("id").asString(), instance.get("service").asString()));
         return services;
     }
 
     private void assertWatch(JsonNode impact, Watch watch, String context) {
         List<JsonNode> changes = IntStream.range(0, impact.get("changes").size())
                 .mapToObj(impact.get("changes")::get)
-                .filter(change -> change.get("kind").asText().equals("watch-changed")
+                .filter(change -> change.get("kind").asString().equals("watch-changed")
                         && texts(change.get("callers")).contains(watch.caller()))
                 .toList();
         String version = cluster.at("n2").status().getOntologyVersion();
@@ -308,7 +308,7 @@ final class ImpactDifferentialTest {
                 second,
                 poll(watch, 0),
                 update -> update.get("changed").asBoolean()
-                        ? update.get("ontologyVersion").asText().equals(version)
+                        ? update.get("ontologyVersion").asString().equals(version)
                         : changes.isEmpty());
 
         Map<String, String> after = result.get("changed").asBoolean() ? instances(result) : watch.before();

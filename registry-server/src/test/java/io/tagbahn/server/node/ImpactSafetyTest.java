@@ -6,7 +6,6 @@ import static io.tagbahn.server.node.TestingWeb.encoded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.node.AccessShop.Client;
 import io.tagbahn.server.node.AccessShop.Reply;
@@ -36,6 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Makes random changes to a taxonomy and an ontology with {@code ifSafe}, and checks each verdict by really asking: through every interface,
@@ -150,26 +150,28 @@ final class ImpactSafetyTest {
             if (hasCutOff(before, after)) {
                 assertThat(byDefault.status()).as(context).isEqualTo(409);
             } else {
-                assertThat(byDefault.json().path("detail").asText()).as(context).doesNotContain("last host");
+                assertThat(byDefault.json().path("detail").asString())
+                        .as(context)
+                        .doesNotContain("last host");
             }
             Set<Attempt> denied = new HashSet<>(allowedBefore);
             denied.removeAll(allowedAfter);
             if (!isBreaking) {
                 assertThat(harmed).as(context).allMatch(caller -> caller.api().equals("person"));
                 if (!harmed.isEmpty()) {
-                    assertThat(impact.findValuesAsText("kind"))
+                    assertThat(impact.findValuesAsString("kind"))
                             .as(context)
                             .containsAnyOf("services-lost", "name-ambiguous");
                 }
                 assertThat(denied).as(context).isEmpty();
             }
-            assertThat(impact.findValuesAsText("query").contains("*"))
+            assertThat(impact.findValuesAsString("query").contains("*"))
                     .as(context)
                     .isEqualTo(hasListingShrunk);
             assertNamed(impact, harmed, denied, context);
             for (JsonNode change : impact.get("changes")) {
                 if (change.get("breaking").asBoolean()
-                        && !change.path("query").asText().equals("*")) {
+                        && !change.path("query").asString().equals("*")) {
                     assertThat(hasHappened(change, before, after, harmed, denied))
                             .as("%s, %s", change, context)
                             .isTrue();
@@ -381,7 +383,7 @@ final class ImpactSafetyTest {
         return new TestingEureka(shop.full().web(), shop.full().token(), "")
                 .send("GET", "apps", "").json().findParents("vipAddress").stream()
                         .flatMap(instance -> Stream.of(
-                                        instance.get("vipAddress").asText().split(","))
+                                        instance.get("vipAddress").asString().split(","))
                                 .map(vip -> vip + " " + instance.get("port")))
                         .collect(Collectors.toSet());
     }
@@ -448,17 +450,17 @@ final class ImpactSafetyTest {
 
     private static boolean isAbout(JsonNode change, Caller caller) {
         String start = caller.api().equals("watch") ? "The watch " : "The " + caller.api() + " lookup ";
-        return change.get("summary").asText().startsWith(start)
-                && change.get("namespace").asText().equals(caller.client().namespace())
-                && change.get("query").asText().contains(caller.term());
+        return change.get("summary").asString().startsWith(start)
+                && change.get("namespace").asString().equals(caller.client().namespace())
+                && change.get("query").asString().contains(caller.term());
     }
 
     private static boolean isAbout(JsonNode change, Attempt attempt) {
-        return change.get("kind").asText().equals("registration-denied")
-                && change.get("namespace").asText().equals(attempt.instance().namespace())
+        return change.get("kind").asString().equals("registration-denied")
+                && change.get("namespace").asString().equals(attempt.instance().namespace())
                 && change.get("services")
                         .get(0)
-                        .asText()
+                        .asString()
                         .equals(attempt.instance().service())
                 && change.get("tokens").toString().contains(attempt.token().split("_", 3)[1]);
     }
@@ -469,9 +471,9 @@ final class ImpactSafetyTest {
             Map<Asked, Result> after,
             List<Caller> harmed,
             Set<Attempt> denied) {
-        Caller named = people.get(change.path("namespace").asText("default") + " "
-                + change.path("concept").asText().replaceFirst("^https[^#]*#", ""));
-        return switch (change.get("kind").asText()) {
+        Caller named = people.get(change.path("namespace").asString("default") + " "
+                + change.path("concept").asString().replaceFirst("^https[^#]*#", ""));
+        return switch (change.get("kind").asString()) {
             case "lookup-changed" -> harmed.stream().anyMatch(caller -> isAbout(change, caller));
             case "watch-changed" ->
                 before.keySet().stream()

@@ -5,7 +5,6 @@ import static io.tagbahn.server.node.TestingCaller.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.access.Token;
@@ -30,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A node that cannot get all the data. */
 class IncompleteResultsTest {
@@ -60,7 +60,7 @@ class IncompleteResultsTest {
             assertThat(web.get("/v1/lookups" + both)
                             .json()
                             .path("degradedReason")
-                            .asText())
+                            .asString())
                     .isEqualTo("INCOMPLETE");
             assertThat(web.get("/v1/sd" + both).problem()).isEqualTo("not-ready");
             TestingWeb.Answer unknown = web.get("/v1/services/" + far + "/instances");
@@ -109,13 +109,13 @@ class IncompleteResultsTest {
                         .isInstanceOf(NotReady.class);
 
                 JsonNode silent = get.apply("/v1/instances").json();
-                assertThat(silent.path("degradedReason").asText()).isEqualTo("INCOMPLETE");
+                assertThat(silent.path("degradedReason").asString()).isEqualTo("INCOMPLETE");
                 assertThat(leaseLeftMillis(silent, near.get(0))).isGreaterThan(leaseLeftMillis(silent, near.get(1)));
             }
 
             List.of("n2", "n3", "n4").forEach(cluster::forget);
             TestingCluster.eventually(() -> node.cluster().view().isAlone());
-            assertThat(get.apply("/v1/instances").json().path("degradedReason").asText())
+            assertThat(get.apply("/v1/instances").json().path("degradedReason").asString())
                     .isEqualTo("INCOMPLETE");
             assertThat(get.apply("/v1/services/absent/instances").problem()).isEqualTo("not-ready");
         }
@@ -130,7 +130,7 @@ class IncompleteResultsTest {
 
     private static long leaseLeftMillis(JsonNode listing, String id) {
         return listing.findParents("leaseLeftMillis").stream()
-                .filter(registration -> registration.findValuesAsText("id").contains(id))
+                .filter(registration -> registration.findValuesAsString("id").contains(id))
                 .findFirst()
                 .orElseThrow()
                 .path("leaseLeftMillis")

@@ -31,7 +31,7 @@ final class IsolatedNodeTest {
     }
 
     private static String mark(TestingWeb web) {
-        return web.get(CARDS).json().path("degradedReason").asText();
+        return web.get(CARDS).json().path("degradedReason").asString();
     }
 
     @Test

@@ -284,7 +284,7 @@ class LargeDocumentsIT {
                         .request(PATH + "?dryRun=" + dryRun)
                         .PUT(HttpRequest.BodyPublishers.ofByteArray(document)));
         assertThat(answer.status()).as(answer.response().body()).isIn(200, 400);
-        return answer.status() == 200 ? LOADED : answer.json().get("detail").asText();
+        return answer.status() == 200 ? LOADED : answer.json().get("detail").asString();
     }
 
     private String putOverThrift(byte[] document, boolean dryRun) {

@@ -65,7 +65,7 @@ final class LeftOutAxiomsTest {
         Answer answer = convert(turtle);
 
         assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().get("detail").asText())
+        assertThat(answer.json().get("detail").asString())
                 .contains(shown, "upload it in an ontology")
                 .doesNotContain(".invalid");
     }

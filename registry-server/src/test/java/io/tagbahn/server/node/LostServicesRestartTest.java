@@ -4,7 +4,6 @@ package io.tagbahn.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Lost and retired services stay so while nodes restart. */
 class LostServicesRestartTest {
@@ -31,7 +31,7 @@ class LostServicesRestartTest {
         List<String> names = new ArrayList<>();
         for (JsonNode service : send(cluster, node, "GET", "summary", "").json().path("services")) {
             if (service.has("lost")) {
-                names.add(service.get("name").asText());
+                names.add(service.get("name").asString());
             }
         }
         return names;

@@ -5,7 +5,6 @@ import static io.tagbahn.server.node.AccessShop.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.server.node.AccessShop.Client;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** What operators see of services whose last instance expired. */
 @SuppressWarnings("NullAway.Init") // start() sets the fields
@@ -39,9 +39,9 @@ final class LostServicesTest {
         JsonNode token = shop.full()
                 .send("POST", "tokens", AccessShop.rules("register namespace=prod"))
                 .json();
-        Client team = shop.withToken(token.get("token").asText());
+        Client team = shop.withToken(token.get("token").asString());
         long generation = register(team, "cards", 60_000);
-        succeed(shop.full().http("DELETE", "tokens/" + token.findValue("id").asText(), ""));
+        succeed(shop.full().http("DELETE", "tokens/" + token.findValue("id").asString(), ""));
         register(prod, "cards", 1_000);
         assertThat(team.register("cards-2", "cards", 7201, "").status()).isEqualTo(401);
         assertThat(team.eureka("PUT", "apps/CARDS/three", "").status()).isEqualTo(401);
@@ -93,13 +93,13 @@ final class LostServicesTest {
     @Test
     void lostServicesComeFirstWithTheTimeAndTheCause() {
         assertThat(prod.send("GET", "summary", "").json().get("services"))
-                .extracting(service -> service.get("name").asText() + " "
-                        + service.get("health").asText())
+                .extracting(service -> service.get("name").asString() + " "
+                        + service.get("health").asString())
                 .containsExactly("cards DOWN", "mail DOWN", "shelf UP");
         JsonNode lost = service(prod, "mail").get("lost");
-        assertThat(Instant.parse(lost.get("at").asText())).isAfter(started);
-        assertThat(lost.get("cause").asText()).isEqualTo("the lease of mail-1 expired without a heartbeat");
-        assertThat(service(prod, "cards").at("/lost/cause").asText())
+        assertThat(Instant.parse(lost.get("at").asString())).isAfter(started);
+        assertThat(lost.get("cause").asString()).isEqualTo("the lease of mail-1 expired without a heartbeat");
+        assertThat(service(prod, "cards").at("/lost/cause").asString())
                 .startsWith("the heartbeats of cards-1 were denied because the token is unknown, expired or revoked");
         assertThat(service(shop.full(), "mail")).as("in another namespace").isEmpty();
     }
@@ -120,7 +120,7 @@ final class LostServicesTest {
                 .isEqualTo(400);
         assertThat(shop.full().metrics("/metrics/services?ns=prud").status()).isEqualTo(404);
         JsonNode offering = prod.send("GET", "summary?concept=money", "").json().get("services");
-        assertThat(offering.findValuesAsText("name")).containsExactly("cards", "payment");
+        assertThat(offering.findValuesAsString("name")).containsExactly("cards", "payment");
     }
 
     @Test

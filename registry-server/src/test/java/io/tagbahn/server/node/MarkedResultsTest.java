@@ -87,7 +87,7 @@ class MarkedResultsTest {
                 .stream()
                 .map(path -> web.get(path.formatted(service)))
                 .map(answer -> answer.status() == 200
-                        ? answer.json().path("degradedReason").asText("NONE")
+                        ? answer.json().path("degradedReason").asString("NONE")
                         : answer.response().body())
                 .toList();
     }

@@ -5,7 +5,6 @@ import static io.tagbahn.server.node.AccessShop.rules;
 import static io.tagbahn.server.node.AccessShop.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.server.node.AccessShop.Client;
 import io.tagbahn.server.node.AccessShop.Reply;
 import io.tagbahn.thrift.Discovery;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** What a lookup of a service returns, and what a response to a limited token says and does not say. */
 @Tag("extended")
@@ -122,11 +122,11 @@ final class NamesAndDenialsTest {
         TestingWeb.Answer answer = shop.as(TokenKind.NAME).send("POST", "heartbeats", "{'leases':[" + leases + "]}");
 
         assertThat(answer.status()).isEqualTo(403);
-        assertThat(answer.json().path("detail").asText()).contains("purse-1", "1 of the 3 leases was renewed");
+        assertThat(answer.json().path("detail").asString()).contains("purse-1", "1 of the 3 leases was renewed");
         JsonNode outcome = answer.json().path("leases");
-        assertThat(outcome.path("renewed").findValuesAsText("instanceId")).containsExactly("web-2");
-        assertThat(outcome.path("denied").findValuesAsText("instanceId")).containsExactly("purse-1");
-        assertThat(outcome.path("unknown").findValuesAsText("instanceId")).containsExactly("web-gone");
+        assertThat(outcome.path("renewed").findValuesAsString("instanceId")).containsExactly("web-2");
+        assertThat(outcome.path("denied").findValuesAsString("instanceId")).containsExactly("purse-1");
+        assertThat(outcome.path("unknown").findValuesAsString("instanceId")).containsExactly("web-gone");
     }
 
     @ParameterizedTest

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.node.AccessShop.Client;
 import io.tagbahn.server.node.AccessShop.Reply;
@@ -26,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Type;
+import tools.jackson.databind.JsonNode;
 
 /** Fallback on every interface, and how requests name a namespace. */
 class NamespaceFallbackTest {
@@ -189,21 +189,21 @@ class NamespaceFallbackTest {
 
         // The same id and fields, so that only the namespace differs.
         JsonNode own = next(client, target, first, () -> succeed(client.register("cards-1", "cards", 7103, "")));
-        assertThat(own.findValuesAsText("namespace")).containsOnly(namespace);
+        assertThat(own.findValuesAsString("namespace")).containsOnly(namespace);
         JsonNode back = next(
                 client,
                 target,
                 own,
                 () -> succeed(client.http("PUT", "instances/cards-1/status", "{'status':'draining'}")));
-        assertThat(back.findValuesAsText("namespace")).containsOnly("staging");
+        assertThat(back.findValuesAsString("namespace")).containsOnly("staging");
         JsonNode moved = next(client, target, back, () -> define(namespace, "shared"));
-        assertThat(moved.findValuesAsText("namespace")).containsOnly("shared");
+        assertThat(moved.findValuesAsString("namespace")).containsOnly("shared");
     }
 
     /** Returns the first result that differs from the known one. A poll that missed the change would outlast the test. */
     private static JsonNode next(Client client, String target, JsonNode known, Runnable change) {
         String poll = "watch?" + target + "&waitMillis=60000&token="
-                + known.get("token").asText();
+                + known.get("token").asString();
         CompletableFuture<JsonNode> changed = CompletableFuture.supplyAsync(
                 () -> Stream.generate(() -> client.send("GET", poll, "").json())
                         .filter(result -> result.path("changed").asBoolean(true))

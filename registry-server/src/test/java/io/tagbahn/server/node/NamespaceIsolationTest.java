@@ -5,8 +5,6 @@ import static io.tagbahn.server.node.AccessShop.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.server.node.AccessShop.Client;
 import io.tagbahn.server.node.AccessShop.Reply;
@@ -27,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Sends random requests, through every interface, both to a namespace of a cluster and to a registry that serves only that
@@ -205,7 +205,7 @@ class NamespaceIsolationTest {
         Map<String, String> instances = new TreeMap<>();
         for (JsonNode each : client.send("GET", "instances", "").json().path("instances")) {
             instances.put(
-                    each.findValue("id").asText(),
+                    each.findValue("id").asString(),
                     List.of("service", "port", "tags", "status", "persistent").stream()
                             .map(each::findValues)
                             .toList()

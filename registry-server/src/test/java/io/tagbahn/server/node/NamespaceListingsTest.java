@@ -4,7 +4,6 @@ package io.tagbahn.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.server.node.TestingWeb.Answer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Listings, and the APIs of Consul and Eureka, in several namespaces. Tests that write have namespaces of their own. */
 @Tag("extended")
@@ -172,7 +172,7 @@ final class NamespaceListingsTest {
                 .isEqualTo(up);
         assertThat(succeed(get("/v1/concepts?counts=true&ns=" + namespace))
                         .json()
-                        .findValuesAsText("instances"))
+                        .findValuesAsString("instances"))
                 .containsExactly(String.valueOf(up));
     }
 
@@ -183,8 +183,8 @@ final class NamespaceListingsTest {
         do {
             JsonNode page = succeed(get("/v1/instances?ns=shop&limit=1&cursor=" + cursor))
                     .json();
-            ids.addAll(page.findValuesAsText("id"));
-            cursor = page.path("nextCursor").asText();
+            ids.addAll(page.findValuesAsString("id"));
+            cursor = page.path("nextCursor").asString();
             assertThat(Base64.getUrlDecoder().decode(cursor.replace("1.", ""))).doesNotContain(1);
         } while (!cursor.isEmpty());
         assertThat(ids).containsExactlyInAnyOrder("a", "b", "c");
@@ -199,12 +199,12 @@ final class NamespaceListingsTest {
         assertThat(consul.json("health/service/cards").findValues("Namespace")).isEmpty();
         assertThat(consul.json("health/service/cards?ns=preview")
                         .at("/0/Service/Namespace")
-                        .asText())
+                        .asString())
                 .isEqualTo("shop");
         assertThat(consul.json("catalog/service/cards?ns=Shop&filter=Namespace==shop")
-                        .findValuesAsText("Namespace"))
+                        .findValuesAsString("Namespace"))
                 .containsExactly("shop", "shop", "shop");
-        assertThat(get("/v1/sd?ns=shop").json().findValuesAsText("__meta_tagbahn_namespace"))
+        assertThat(get("/v1/sd?ns=shop").json().findValuesAsString("__meta_tagbahn_namespace"))
                 .containsExactly("shop", "shop");
     }
 
@@ -219,9 +219,9 @@ final class NamespaceListingsTest {
                 .PUT(TestingWeb.body(""))));
         consul.put("agent/check/register", "{'Name':'more','ServiceID':'web','TTL':'1h','Namespace':'red'}");
 
-        assertThat(consul.json("agent/checks?ns=red").findValuesAsText("Status"))
+        assertThat(consul.json("agent/checks?ns=red").findValuesAsString("Status"))
                 .containsExactly("critical", "critical");
-        assertThat(consul.json("agent/checks?ns=blue").findValuesAsText("Status"))
+        assertThat(consul.json("agent/checks?ns=blue").findValuesAsString("Status"))
                 .containsExactly("passing");
         assertThat(consul.json("agent/services")).isEmpty();
         assertThat(consul.tryPut(
@@ -276,11 +276,11 @@ final class NamespaceListingsTest {
         assertThat(get("/ns/west/eureka/apps/ORDERS/o1")
                         .json()
                         .at("/instance/metadata/ns")
-                        .asText())
+                        .asString())
                 .isEqualTo("east");
-        assertThat(get("/ns/east/eureka/apps/delta").json().findValuesAsText("actionType"))
+        assertThat(get("/ns/east/eureka/apps/delta").json().findValuesAsString("actionType"))
                 .containsExactly("DELETED");
-        assertThat(get("/ns/west/eureka/apps/delta").json().findValuesAsText("actionType"))
+        assertThat(get("/ns/west/eureka/apps/delta").json().findValuesAsString("actionType"))
                 .containsExactly("MODIFIED");
         assertThat(get("/ns/west/eureka/apps?ns=east").status()).isEqualTo(400);
         assertThat(eureka("PUT", "/ns/east/eureka/apps/ORDERS/o1", "")

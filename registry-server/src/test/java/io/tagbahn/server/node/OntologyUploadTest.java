@@ -82,7 +82,7 @@ final class OntologyUploadTest {
         assertThat(put(TURTLE, scheme.getBytes(UTF_8)).status()).isEqualTo(200);
         for (String word : new String[] {"invoice", "rechn", "FACTURE", "請求", "fatura", "invoyce"}) {
             TestingWeb.Answer found = web.get("/v1/concepts?search=" + TestingWeb.encoded(word));
-            assertThat(found.json().findValuesAsText("label")).as(word).containsExactly("Invoice");
+            assertThat(found.json().findValuesAsString("label")).as(word).containsExactly("Invoice");
         }
         assertThat(web.delete(PATH).status()).isEqualTo(204);
     }

@@ -4,8 +4,6 @@ package io.tagbahn.server.node;
 import static io.tagbahn.server.node.TestingWeb.encoded;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
@@ -14,6 +12,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Validates a response of every HTTP operation against the OpenAPI document. */
 final class OpenApiResponsesTest extends HttpApiFixture {
@@ -117,7 +117,7 @@ final class OpenApiResponsesTest extends HttpApiFixture {
                 seen,
                 "delete",
                 "/v1/tokens/{id}",
-                web.delete("/v1/tokens/" + made.json().at("/info/id").asText()));
+                web.delete("/v1/tokens/" + made.json().at("/info/id").asString()));
         check(schemas, document, seen, "put", "/v1/ontologies/{iri}", put("/v1/ontologies/" + encoded(ONTOLOGY)));
         check(schemas, document, seen, "get", "/v1/ontologies/{iri}", web.get("/v1/ontologies/" + encoded(ONTOLOGY)));
         check(
@@ -136,14 +136,14 @@ final class OpenApiResponsesTest extends HttpApiFixture {
         document.get("paths")
                 .properties()
                 .forEach(path ->
-                        path.getValue().fieldNames().forEachRemaining(method -> all.add(method + " " + path.getKey())));
+                        path.getValue().propertyNames().forEach(method -> all.add(method + " " + path.getKey())));
         assertThat(seen).as("every operation has been tried").isEqualTo(all);
     }
 
     /** The document itself leaves responses open, so that generated clients accept fields added later. */
     private static void forbidUndocumentedFields(JsonNode node) {
         node.forEach(OpenApiResponsesTest::forbidUndocumentedFields);
-        if (node.path("type").asText().equals("object") && node.has("properties")) {
+        if (node.path("type").asString("").equals("object") && node.has("properties")) {
             ((ObjectNode) node).put("additionalProperties", false);
         }
     }
@@ -160,7 +160,7 @@ final class OpenApiResponsesTest extends HttpApiFixture {
                         method, path, status, answer.response().body())
                 .isFalse();
         if (response.has("$ref")) {
-            response = document.at(response.get("$ref").asText().substring(1));
+            response = document.at(response.get("$ref").asString().substring(1));
         }
         String type = answer.header("content-type").replaceAll(";.*", "");
         if (!response.has("content")) {

@@ -86,7 +86,7 @@ final class OutdatedCopiesTest {
                         .POST(TestingWeb.body("{'scopes':['read']}")))
                 .json()
                 .path("token")
-                .asText();
+                .asString();
         HttpRequest stream = request(web, "/v1/watch?tag=urn:x:card", reader)
                 .header("accept", "text/event-stream")
                 .build();

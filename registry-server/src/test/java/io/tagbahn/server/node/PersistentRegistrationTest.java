@@ -26,7 +26,7 @@ class PersistentRegistrationTest {
     }
 
     private static String health(TestingWeb web) {
-        return web.get("/v1/instances/checked").json().path("status").asText();
+        return web.get("/v1/instances/checked").json().path("status").asString();
     }
 
     @Test

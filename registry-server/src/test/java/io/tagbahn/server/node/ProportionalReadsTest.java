@@ -127,7 +127,7 @@ final class ProportionalReadsTest {
     }
 
     private static void listCallers() {
-        assertThat(ok(nodes.get(3).get("/v1/callers?service=cards")).json().findValuesAsText("caller"))
+        assertThat(ok(nodes.get(3).get("/v1/callers?service=cards")).json().findValuesAsString("caller"))
                 .containsExactly("127.0.0.1", "refunds");
     }
 
@@ -146,7 +146,7 @@ final class ProportionalReadsTest {
     void conceptsAreCountedWithoutRecords() {
         long read = recordsReadBy(() -> assertThat(ok(nodes.get(0).get("/v1/concepts?search=payment"))
                         .json()
-                        .findValuesAsText("instances"))
+                        .findValuesAsString("instances"))
                 .containsExactly(Integer.toString(CARDS + WALLETS)));
 
         assertThat(read).isZero();

@@ -196,7 +196,7 @@ final class ProportionalTrafficTest {
         String limited = send(operator, "201 POST /v1/tokens {'scopes':['read','operate'],'limits':{'tags':['pay']}}")
                 .json()
                 .get("token")
-                .asText();
+                .asString();
 
         for (int round = 0; round < ROUNDS; round++) {
             REQUESTS.lines().forEach(line -> measure(line, operator, line));

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RankedInstance;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Queries over several terms, and filters, on three nodes that each own a third of the tags. */
 @Tag("extended")
@@ -92,7 +92,7 @@ final class QueryTest {
     }
 
     private static List<String> ids(String path, String body) {
-        return json(path, body).findValuesAsText("id");
+        return json(path, body).findValuesAsString("id");
     }
 
     @Seeds(count = 4)
@@ -175,7 +175,7 @@ final class QueryTest {
                 "/v1/query",
                 "{'all':['payment'],'any':['eu','uk'],'not':['deprecated'],'prefer':['uk'],'where':{'metadata.env':'prod'}}");
 
-        assertThat(result.findValuesAsText("id")).containsExactly("b", "a");
+        assertThat(result.findValuesAsString("id")).containsExactly("b", "a");
         assertThat(result.path("degraded").asBoolean(true)).isFalse();
         assertThat(result.at("/instances/1/matches").toString().replace('"', '\''))
                 .isEqualTo("[{'term':'payment','tag':'stripe','degree':'SPECIALISES','distance':2},"
@@ -189,9 +189,9 @@ final class QueryTest {
         JsonNode result = json("/v1/query", "{'any':['card','uk'],'mode':'ANY','rank':'relevance'}");
 
         // Three instances are one step from card, and one has uk, so the weights are as 1 to 1 + ln 3.
-        assertThat(result.findValuesAsText("id")).containsExactly("b", "a", "c");
-        assertThat(result.findValuesAsText("score")).containsExactly("0.9355", "0.2582", "0.2582");
-        assertThat(result.at("/instances/0").findValuesAsText("share")).containsExactly("0.2582", "0.6773");
+        assertThat(result.findValuesAsString("id")).containsExactly("b", "a", "c");
+        assertThat(result.findValuesAsString("score")).containsExactly("0.9355", "0.2582", "0.2582");
+        assertThat(result.at("/instances/0").findValuesAsString("share")).containsExactly("0.2582", "0.6773");
         assertThat(json("/v1/query?any=card&any=uk&mode=any&rank=relevance", ""))
                 .isEqualTo(result);
         assertThat(json("/v1/query?any=card", "").findValues("score")).isEmpty();
@@ -202,16 +202,16 @@ final class QueryTest {
         cluster.at("n1")
                 .putOntology("urn:w", "<urn:w:low> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <urn:w:high> .");
         String next = "/v1/watch?any=urn:w:low&prefer=w-fast&mode=cover&rank=relevance&token=";
-        String empty = json(next, "").path("token").asText();
+        String empty = json(next, "").path("token").asString();
 
         CompletableFuture<JsonNode> waiting = CompletableFuture.supplyAsync(() -> json(next + empty, ""));
         register("w1", "w", "prod", "urn:w:high");
-        assertThat(waiting.join().findValuesAsText("score")).containsExactly("0.4");
+        assertThat(waiting.join().findValuesAsString("score")).containsExactly("0.4");
 
         register("w2", "w", "prod", "w-fast");
         register("w3", "w", "prod", "w-fast");
-        JsonNode rarer = json(next + waiting.join().path("token").asText(), "");
-        assertThat(rarer.findValuesAsText("score")).containsExactly("0.5029");
+        JsonNode rarer = json(next + waiting.join().path("token").asString(), "");
+        assertThat(rarer.findValuesAsString("score")).containsExactly("0.5029");
     }
 
     @Test
@@ -221,9 +221,9 @@ final class QueryTest {
 
         JsonNode result = json(query + "&substitutes", "");
 
-        assertThat(result.findValuesAsText("id")).containsExactly("c");
+        assertThat(result.findValuesAsString("id")).containsExactly("c");
         assertThat(result.at("/instances/0/substitute").asBoolean()).isTrue();
-        assertThat(result.at("/instances/0/matches/0/ancestor").asText()).isEqualTo(SHOP + "#payment");
+        assertThat(result.at("/instances/0/matches/0/ancestor").asString()).isEqualTo(SHOP + "#payment");
         assertThat(result.at("/instances/0/matches/0/explanation").toString())
                 .containsSubsequence("#invoice", "#payment", "#card", "adyen");
         assertThat(ids("/v1/query?all=invoice&not=payment&substitutes", "")).isEmpty();
@@ -237,7 +237,7 @@ final class QueryTest {
                         .at("/matches/0/explanation"))
                 .hasSize(2);
         assertThat(ids("/v1/watch?tag=adyen&metadata.env=staging", "")).containsExactly("c");
-        assertThat(json("/v1/sd?concept=payment&tag=eu&metadata.env=prod", "").findValuesAsText("__meta_tagbahn_id"))
+        assertThat(json("/v1/sd?concept=payment&tag=eu&metadata.env=prod", "").findValuesAsString("__meta_tagbahn_id"))
                 .containsExactlyInAnyOrder("a", "d");
     }
 
@@ -254,7 +254,7 @@ final class QueryTest {
         String body = Objects.requireNonNullElse(json, "");
         String next = (path + "&token=").replace("?&", "?");
         register("m", "mailer", "prod", SHOP + "#fax", "off");
-        String empty = json(next, body).path("token").asText();
+        String empty = json(next, body).path("token").asString();
         register("other", "mailer", "staging", SHOP + "#fax", "on");
         assertThat(json(next + empty + "&waitMillis=0", body).path("changed").asBoolean(true))
                 .isFalse();
@@ -282,8 +282,8 @@ final class QueryTest {
     void badQueryNamesTheField(String body, String message) {
         TestingWeb.Answer answer = send("/v1/query", body);
         assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().path("field").asText() + ": "
-                        + answer.json().path("detail").asText())
+        assertThat(answer.json().path("field").asString() + ": "
+                        + answer.json().path("detail").asString())
                 .contains(message);
     }
 
@@ -361,7 +361,7 @@ final class QueryTest {
             assertThat(partial.get(query + "&prefer=" + far)
                             .json()
                             .path("degradedReason")
-                            .asText())
+                            .asString())
                     .isEqualTo("INCOMPLETE");
         }
     }

@@ -4,8 +4,6 @@ package io.tagbahn.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The lease checkpoint and the record of callers that a release wrote survive an upgrade. Both expire, so the node's clock is set
@@ -45,11 +45,11 @@ final class ReleasedRestartTest {
                     .contains("days=2"));
 
             JsonNode products = web.get("/v1/query?all=Product").json();
-            assertThat(products.findValuesAsText("id")).containsExactly("books-1");
-            assertThat(products.findValuesAsText("weight")).containsExactly("7");
-            assertThat(products.findValuesAsText("title")).containsExactly("Bücher");
-            assertThat(products.findValuesAsText("degraded")).containsExactly("false");
-            assertThat(web.get("/v1/services/cards/instances?ns=prod").json().findValuesAsText("id"))
+            assertThat(products.findValuesAsString("id")).containsExactly("books-1");
+            assertThat(products.findValuesAsString("weight")).containsExactly("7");
+            assertThat(products.findValuesAsString("title")).containsExactly("Bücher");
+            assertThat(products.findValuesAsString("degraded")).containsExactly("false");
+            assertThat(web.get("/v1/services/cards/instances?ns=prod").json().findValuesAsString("id"))
                     .containsExactly("cards-1");
         }
     }
@@ -64,14 +64,14 @@ final class ReleasedRestartTest {
 
             for (String id : List.of("acme", "acme-slow")) {
                 JsonNode tags = web.get("/v1/instances/" + id).json().required("tags");
-                assertThat(tags.valueStream().map(JsonNode::asText))
+                assertThat(tags.valueStream().map(JsonNode::asString))
                         .containsExactlyInAnyOrderElementsOf(
                                 Files.readAllLines(fixture.resolve("selections/" + id + ".tags")));
             }
             String dryRun = "?dryRun=true&allowIncomplete=true";
-            assertThat(web.delete("/v1/instances/acme" + dryRun).json().findValuesAsText("caller"))
+            assertThat(web.delete("/v1/instances/acme" + dryRun).json().findValuesAsString("caller"))
                     .contains("payments");
-            assertThat(web.delete("/v1/instances/acme-slow" + dryRun).json().findValuesAsText("caller"))
+            assertThat(web.delete("/v1/instances/acme-slow" + dryRun).json().findValuesAsString("caller"))
                     .doesNotContain("payments");
         }
     }

@@ -26,7 +26,7 @@ class RestartTest {
     }
 
     private static String status(TestingWeb web, String id) {
-        return web.get("/v1/instances/" + id).json().path("status").asText();
+        return web.get("/v1/instances/" + id).json().path("status").asString();
     }
 
     @Test
@@ -46,9 +46,9 @@ class RestartTest {
 
             eventually(() -> restarted.get("health/service/cart").status() == 200);
             assertThat(restarted.json("health/service/cart?passing").findValues("Service"))
-                    .extracting(service -> service.path("ID").asText())
+                    .extracting(service -> service.path("ID").asString())
                     .containsExactly("passed");
-            assertThat(restarted.json("health/state/critical").findValuesAsText("Output"))
+            assertThat(restarted.json("health/state/critical").findValuesAsString("Output"))
                     .hasSize(2)
                     .contains("out of memory");
             try (TestingCaller caller = nodes.caller("a")) {
@@ -115,7 +115,7 @@ class RestartTest {
                             stale.get("/v1/instances/missed")))
                     .extracting(TestingWeb.Answer::status)
                     .containsOnly(503);
-            assertThat(stale.get("/v1/instances").json().path("degradedReason").asText())
+            assertThat(stale.get("/v1/instances").json().path("degradedReason").asString())
                     .isEqualTo("INCOMPLETE");
             eventually(() -> stale.put("/v1/instances/leased", DB.replace("true", "false"))
                             .status()

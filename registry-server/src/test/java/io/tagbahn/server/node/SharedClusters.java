@@ -3,13 +3,13 @@ package io.tagbahn.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import tools.jackson.databind.JsonNode;
 
 /** Clusters that the tests of one class share. Use one only in a test that neither stops nor adds a node. */
 final class SharedClusters implements AfterAllCallback {
@@ -31,7 +31,7 @@ final class SharedClusters implements AfterAllCallback {
         caller.listOntologies().forEach(ontology -> caller.removeOntology(ontology.getIri()));
         TestingWeb web = new TestingWeb(cluster.node(ids[0]).httpAddress().orElseThrow());
         for (JsonNode listed : web.get("/v1/instances").json().path("instances")) {
-            String id = listed.findPath("id").asText();
+            String id = listed.findPath("id").asString();
             assertThat(web.delete("/v1/instances/" + TestingWeb.encoded(id)).status())
                     .isBetween(200, 204);
         }

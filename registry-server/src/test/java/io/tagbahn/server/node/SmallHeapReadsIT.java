@@ -169,7 +169,7 @@ class SmallHeapReadsIT {
         String rule = "read namespace=" + NAMESPACE + limits;
         TestingWeb.Answer created = admin.send("POST", "tokens", AccessShop.rules(rule));
         succeed(Reply.of(created));
-        return created.json().get("token").asText();
+        return created.json().get("token").asString();
     }
 
     private static String about(String path, String term) {

@@ -431,7 +431,7 @@ final class SparqlSnapshotTest {
         Client withNewToken(String request) {
             Answer created = send(new Write("POST", "/v1/tokens", request));
             assertThat(created.status()).as(created.response().body()).isEqualTo(201);
-            return with(created.json().path("token").asText());
+            return with(created.json().path("token").asString());
         }
 
         private HttpRequest.Builder request(String path) {

@@ -3,12 +3,12 @@ package io.tagbahn.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The summary of services over HTTP. */
 final class SummaryTest {
@@ -38,7 +38,7 @@ final class SummaryTest {
                     .hasToString("{\"instances\":3,\"up\":2,\"failing\":0,\"draining\":1,\"outOfService\":0}");
             for (String bad : List.of(
                     "sort=size", "limit=0", "limit=10001", "cursor=MSwy", "cursor=*", "search=" + "x".repeat(256))) {
-                assertThat(web.get("/v1/summary?" + bad).json().get("field").asText())
+                assertThat(web.get("/v1/summary?" + bad).json().get("field").asString())
                         .isEqualTo(bad.split("=", 2)[0]);
             }
         }
@@ -51,9 +51,9 @@ final class SummaryTest {
         do {
             JsonNode page =
                     web.get("/v1/summary?limit=1&cursor=" + cursor + parameters).json();
-            services.add(page.at("/services/0/name").asText() + " "
-                    + page.at("/services/0/health").asText());
-            cursor = page.path("nextCursor").asText();
+            services.add(page.at("/services/0/name").asString() + " "
+                    + page.at("/services/0/health").asString());
+            cursor = page.path("nextCursor").asString();
         } while (!cursor.isEmpty());
         return services;
     }

@@ -3,12 +3,12 @@ package io.tagbahn.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.JsonNode;
 
 /** A client of Consul's API that claims to be at an address, as a trusted proxy would. Bodies have single quotes. */
 record TestingConsul(TestingWeb web, String address, String token) {
@@ -63,7 +63,7 @@ record TestingConsul(TestingWeb web, String address, String token) {
 
     /** Returns the service ids of {@code health/service/QUERY}. */
     List<String> ids(String query) {
-        return json("health/service/" + query).findValuesAsText("ID");
+        return json("health/service/" + query).findValuesAsString("ID");
     }
 
     String index(String path) {

@@ -3,12 +3,12 @@ package io.tagbahn.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.server.node.TestingWeb.Answer;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** A client of Eureka's API that sends its token as a password. Bodies have single quotes. */
 record TestingEureka(TestingWeb web, String token, String namespace) {
@@ -62,6 +62,6 @@ record TestingEureka(TestingWeb web, String token, String namespace) {
 
     /** Returns every value of a field in a response. */
     List<String> values(String path, String field) {
-        return json(path).findValuesAsText(field);
+        return json(path).findValuesAsString(field);
     }
 }

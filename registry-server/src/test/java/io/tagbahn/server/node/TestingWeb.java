@@ -3,8 +3,6 @@ package io.tagbahn.server.node;
 
 import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import java.io.IOException;
@@ -19,6 +17,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** An HTTP client for a node that does not follow redirects. Bodies are written with single quotes. */
 final class TestingWeb {
@@ -60,8 +61,8 @@ final class TestingWeb {
         JsonNode json() {
             try {
                 return JSON.readTree(response.body());
-            } catch (IOException e) {
-                throw new UncheckedIOException(response.body(), e);
+            } catch (JacksonException e) {
+                throw new IllegalStateException("not JSON: " + response.body(), e);
             }
         }
 
@@ -76,7 +77,7 @@ final class TestingWeb {
 
         /** The last part of the problem type. */
         String problem() {
-            String type = json().path("type").asText();
+            String type = json().path("type").asString();
             return type.substring(type.lastIndexOf(':') + 1);
         }
     }

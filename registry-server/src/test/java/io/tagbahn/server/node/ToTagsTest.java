@@ -4,7 +4,6 @@ package io.tagbahn.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.Description;
@@ -38,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** A node converts descriptions for a stock Thrift client, and over HTTP. */
 class ToTagsTest {
@@ -93,8 +93,8 @@ class ToTagsTest {
                         .header("content-type", "text/turtle")
                         .POST(TestingWeb.body(TWO_ROOTS)))
                 .json();
-        assertThat(json.get("tags")).map(JsonNode::asText).isEqualTo(tags);
-        assertThat(json.get("warnings")).map(JsonNode::asText).isNotEmpty().isEqualTo(expected.warnings());
+        assertThat(json.get("tags")).map(JsonNode::asString).isEqualTo(tags);
+        assertThat(json.get("warnings")).map(JsonNode::asString).isNotEmpty().isEqualTo(expected.warnings());
         assertThat(client.serviceNames(new ServiceNamesQuery()).getServiceNames())
                 .doesNotContainAnyElementsOf(tags);
 

@@ -5,7 +5,6 @@ import static io.tagbahn.server.node.AccessShop.NS;
 import static io.tagbahn.server.node.AccessShop.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.server.node.AccessShop.Client;
 import io.tagbahn.server.node.AccessShop.Reply;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Tokens with rules, in several namespaces. Anyone may read the namespaces {@code default} and {@code public}. */
 final class TokenRulesTest {
@@ -251,7 +251,7 @@ final class TokenRulesTest {
                 .send("POST", "tokens", AccessShop.rules("read namespace=prod"))
                 .json()
                 .findValue("id")
-                .asText();
+                .asString();
         Client operator = shop.as(TokenKind.OPERATE);
         assertThat(succeed(operator.http("GET", "tokens", "")).text()).doesNotContain(id);
         assertForbidden(operator.http("DELETE", "tokens/" + id, ""), "operate namespace=*");
@@ -263,9 +263,9 @@ final class TokenRulesTest {
         JsonNode created = shop.full()
                 .send("POST", "tokens", "{'scopes':['read'],'limits':{'namespaces':['prodd'],'concepts':['payment']}}")
                 .json();
-        assertThat(created.at("/info/rules/0/limits/concepts/0").asText()).isEqualTo(NS + "payment");
-        assertThat(created.at("/info/rules/0/limits/namespaces/0").asText()).isEqualTo("prodd");
-        assertThat(created.at("/warnings/0").asText()).contains("did you mean 'prod'?");
+        assertThat(created.at("/info/rules/0/limits/concepts/0").asString()).isEqualTo(NS + "payment");
+        assertThat(created.at("/info/rules/0/limits/namespaces/0").asString()).isEqualTo("prodd");
+        assertThat(created.at("/warnings/0").asString()).contains("did you mean 'prod'?");
     }
 
     @ParameterizedTest

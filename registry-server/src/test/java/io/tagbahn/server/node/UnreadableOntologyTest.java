@@ -122,7 +122,7 @@ final class UnreadableOntologyTest {
     private List<String> ids(String path) {
         TestingWeb.Answer answer = web().get(path);
         assertThat(answer.status()).as(answer.response().body()).isEqualTo(200);
-        return answer.json().findValuesAsText("id");
+        return answer.json().findValuesAsString("id");
     }
 
     private TestingWeb web() {

@@ -4,7 +4,6 @@ package io.tagbahn.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** An operator's weight on the HTTP interfaces of five nodes, of which only some store each instance. */
 @Tag("extended")
@@ -87,21 +87,21 @@ final class WeightsTest {
                 "services/cards/instances?tag=eu",
                 "lookups?tag=eu",
                 "instances?service=cards")) {
-            onEveryNode(node -> assertThat(web(node).get("/v1/" + path).json().findValuesAsText("weight"))
+            onEveryNode(node -> assertThat(web(node).get("/v1/" + path).json().findValuesAsString("weight"))
                     .as(path)
                     .containsExactly("0"));
         }
         JsonNode after = web.get("/v1/instances/cards-1").json();
         assertThat(after.get("generation")).isEqualTo(before.get("generation"));
         assertThat(after.at("/weightOverride/ownWeight").asInt()).isEqualTo(70);
-        assertThat(after.at("/weightOverride/reason").asText()).isEqualTo("rollback");
+        assertThat(after.at("/weightOverride/reason").asString()).isEqualTo("rollback");
         onEveryNode(node -> assertThat(
                         web(node).get("/v1/sd?service=cards").response().body())
                 .contains("10.0.0.1:80"));
 
         assertThat(web.delete(weightOf("cards-1")).status()).isEqualTo(204);
         onEveryNode(
-                node -> assertThat(web(node).get("/v1/lookups?tag=eu").json().findValuesAsText("weight"))
+                node -> assertThat(web(node).get("/v1/lookups?tag=eu").json().findValuesAsString("weight"))
                         .containsExactly("70"));
     }
 
@@ -111,14 +111,14 @@ final class WeightsTest {
         String registration = "{'Name':'wallet','Port':80,'Weights':{'Passing':3,'Warning':2}}";
         consul.register(registration);
         String id =
-                web.get("/v1/services/wallet/instances").json().findValue("id").asText();
+                web.get("/v1/services/wallet/instances").json().findValue("id").asString();
         put("/v1/instances/idle", "{'service':'wallet','host':'10.0.0.2','port':80,'weight':0,'leaseMillis':900000}");
 
         put(weightOf(id), "{'weight':1900}");
         consul.register(registration);
         onEveryNode(node -> assertThat(TestingConsul.of(node)
                         .json("health/service/wallet?passing")
-                        .findValuesAsText("Passing"))
+                        .findValuesAsString("Passing"))
                 .containsExactly("19"));
 
         put(weightOf(id), "{'weight':0}");
@@ -221,15 +221,15 @@ final class WeightsTest {
                         .body())
                 .contains("inherits weight 0");
         onEveryNode(node -> assertThat(
-                        web(node).get("/v1/overrides?service=maps").json().findValuesAsText("registered"))
+                        web(node).get("/v1/overrides?service=maps").json().findValuesAsString("registered"))
                 .containsExactly("true"));
 
         assertThat(web.put("/v1/instances/slot", registration("games")).json().get("warnings"))
                 .isEmpty();
         onEveryNode(node -> {
-            assertThat(web(node).get("/v1/services/games/instances").json().findValuesAsText("weight"))
+            assertThat(web(node).get("/v1/services/games/instances").json().findValuesAsString("weight"))
                     .containsExactly("100");
-            assertThat(web(node).get("/v1/overrides").json().findValuesAsText("id"))
+            assertThat(web(node).get("/v1/overrides").json().findValuesAsString("id"))
                     .doesNotContain("slot");
         });
     }
@@ -263,7 +263,7 @@ final class WeightsTest {
 
         IntStream.range(0, 6).forEach(pod -> overrideAndStop("pod-" + pod, "jobs", "DRAINING"));
 
-        assertThat(web.get("/v1/overrides?ns=teams").json().findValuesAsText("id"))
+        assertThat(web.get("/v1/overrides?ns=teams").json().findValuesAsString("id"))
                 .hasSize(6)
                 .contains("db-1", "db-2", "db-3", "mail-1");
     }
@@ -280,7 +280,7 @@ final class WeightsTest {
     }
 
     private static List<String> overriddenPods(TestingWeb node) {
-        return node.get("/v1/overrides?ns=pods").json().findValuesAsText("id");
+        return node.get("/v1/overrides?ns=pods").json().findValuesAsString("id");
     }
 
     @Test

@@ -62,7 +62,7 @@ final class WildcardHostsTest {
         assertThat(registerAtEureka("by-name", "cards.shop.example", "0.0.0.0").status())
                 .isEqualTo(204);
 
-        assertThat(web.get("/v1/services/by-address/instances").json().findValuesAsText("host"))
+        assertThat(web.get("/v1/services/by-address/instances").json().findValuesAsString("host"))
                 .containsExactly("10.0.0.2");
         await().untilAsserted(() -> assertThat(TestingEureka.of(node).values("apps/by-address", "hostName"))
                 .containsExactly("10.0.0.2"));

@@ -68,6 +68,6 @@ final class WriteAfterPauseTest {
     }
 
     private String status() {
-        return web.get("/v1/instances/cards-1").json().path("status").asText();
+        return web.get("/v1/instances/cards-1").json().path("status").asString();
     }
 }

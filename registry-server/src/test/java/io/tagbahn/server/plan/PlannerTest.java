@@ -4,8 +4,6 @@ package io.tagbahn.server.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Topology files and the stacks that they give. tests/third-party/compose reads the stacks with Compose, and tests/docker deploys them. */
 final class PlannerTest {
@@ -52,7 +52,7 @@ final class PlannerTest {
 
         for (String name : List.of("tagbahn-router", "front", "user-auth", "cache")) {
             assertThat(services.at("/" + name + "-london-1/deploy/placement/constraints/0")
-                            .asText())
+                            .asString())
                     .isEqualTo("node.hostname == London.1");
         }
         assertThat(services.get("mongo")).isEqualTo(tree("""
@@ -73,8 +73,8 @@ final class PlannerTest {
                         "{mesh: {}, node-london-1: {aliases: [front.service.tagbahn, user-auth.service.tagbahn]}}"));
         assertThat(services.findValues("ports")).containsOnly(tree("[{target: 3000, published: 3000, mode: host}]"));
         JsonNode registrations =
-                tree(services.at("/tagbahn-register/environment/INSTANCES").asText());
-        assertThat(registrations.findValuesAsText("host")).hasSize(7).allMatch(services::has);
+                tree(services.at("/tagbahn-register/environment/INSTANCES").asString());
+        assertThat(registrations.findValuesAsString("host")).hasSize(7).allMatch(services::has);
         assertThat(registrations.findValues("locality"))
                 .containsOnly(
                         tree("{node: virginia-1, zone: us-east-1, region: us-east-1}"),
@@ -87,7 +87,7 @@ final class PlannerTest {
 
         assertThat(services.findValues("placement")).isEmpty();
         assertThat(services.findValues("ports"))
-                .map(ports -> ports.get(0).asText())
+                .map(ports -> ports.get(0).asString())
                 .containsExactly("127.0.0.1:8500:8500", "127.0.0.1:3000:3000", "127.0.0.1:3001:3000");
     }
 
@@ -97,14 +97,14 @@ final class PlannerTest {
         JsonNode swarm = services(SHOP, StackFormat.SWARM);
         String check = "/tagbahn-router-london-1/healthcheck/test/3";
 
-        assertThat(compose.at(check).asText())
+        assertThat(compose.at(check).asString())
                 .contains("3002 /health", "front-london-1", "user-auth-london-1", "cache-london-1", "mongo")
                 .contains("Tagbahn-Caller-Kind: person")
                 .doesNotContain("virginia");
-        assertThat(swarm.at(check).asText()).contains("3002 /health").doesNotContain("tagbahn-registry");
+        assertThat(swarm.at(check).asString()).contains("3002 /health").doesNotContain("tagbahn-registry");
         assertThat(List.of(compose, swarm))
                 .map(services ->
-                        services.at("/tagbahn-registry/healthcheck/test/3").asText())
+                        services.at("/tagbahn-registry/healthcheck/test/3").asString())
                 .allMatch(script -> script.contains("8500 /health/ready"));
     }
 
@@ -114,11 +114,11 @@ final class PlannerTest {
 
         assertThat(services(topology, StackFormat.SWARM)
                         .at("/mongo/environment/PASSWORD")
-                        .asText())
+                        .asString())
                 .isEqualTo("$$HOME {{\"{{\"}}.Node}}");
         assertThat(services(topology, StackFormat.COMPOSE)
                         .at("/mongo/environment/PASSWORD")
-                        .asText())
+                        .asString())
                 .isEqualTo("$$HOME {{.Node}}");
     }
 

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.StringReader;
-import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -76,8 +75,6 @@ final class EurekaXml {
                             + (at == null
                                     ? ""
                                     : ", at line " + at.getLineNumber() + ", column " + at.getColumnNumber()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // cannot happen with an in-memory stream
         }
         return LenientJson.parse(ByteBuffer.wrap(json.toByteArray()), json.size());
     }

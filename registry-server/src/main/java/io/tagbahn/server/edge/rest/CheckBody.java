@@ -4,7 +4,6 @@ package io.tagbahn.server.edge.rest;
 import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.HealthProbe;
 import io.tagbahn.model.InvalidArgument;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -28,7 +27,7 @@ final class CheckBody {
     private CheckBody() {}
 
     /** @throws InvalidArgument for a field under {@code check} */
-    static HealthCheck read(JsonReader json) throws IOException {
+    static HealthCheck read(JsonReader json) {
         CheckBody body = new CheckBody();
         json.object(Map.ofEntries(
                 Map.entry("kind", () -> body.kind = json.text()),

@@ -14,7 +14,6 @@ import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +35,7 @@ final class InstanceBody {
 
     @FunctionalInterface
     private interface Field {
-        void read(InstanceBody body, JsonReader json) throws IOException;
+        void read(InstanceBody body, JsonReader json);
     }
 
     private static final Map<String, Field> FIELDS = Map.ofEntries(
@@ -104,7 +103,7 @@ final class InstanceBody {
         return new Parsed(body.request(id), body.concepts);
     }
 
-    private static Tag tag(JsonReader json) throws IOException {
+    private static Tag tag(JsonReader json) {
         try {
             return Tag.parse(json.text());
         } catch (InvalidArgument e) {
@@ -112,7 +111,7 @@ final class InstanceBody {
         }
     }
 
-    static Locality locality(JsonReader json, String field) throws IOException {
+    static Locality locality(JsonReader json, String field) {
         String[] places = new String[3];
         json.object(Map.of(
                 "node", () -> places[0] = json.text(),
@@ -174,7 +173,7 @@ final class InstanceBody {
         private @Nullable Long generation;
     }
 
-    private static LeaseRef lease(JsonReader json) throws IOException {
+    private static LeaseRef lease(JsonReader json) {
         String at = json.path();
         LeaseBody lease = new LeaseBody();
         json.object(Map.of(

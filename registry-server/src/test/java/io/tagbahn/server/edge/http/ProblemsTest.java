@@ -3,8 +3,6 @@ package io.tagbahn.server.edge.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.NoPeersAvailable;
@@ -18,8 +16,6 @@ import io.tagbahn.model.Signal;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Unreachable;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -30,6 +26,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 final class ProblemsTest {
 
@@ -61,12 +59,8 @@ final class ProblemsTest {
     }
 
     private static JsonNode json(WebResponse response) {
-        try {
-            return new ObjectMapper()
-                    .readTree(StandardCharsets.UTF_8.decode(response.body()).toString());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return new ObjectMapper()
+                .readTree(StandardCharsets.UTF_8.decode(response.body()).toString());
     }
 
     @ParameterizedTest
@@ -78,12 +72,12 @@ final class ProblemsTest {
         assertThat(response.status()).isEqualTo(told.status());
         assertThat(response.contentType()).isEqualTo("application/problem+json");
         assertThat(problem.get("status").asInt()).isEqualTo(told.status());
-        assertThat(problem.get("type").asText()).isEqualTo("urn:tagbahn:problem:" + told.type());
+        assertThat(problem.get("type").asString()).isEqualTo("urn:tagbahn:problem:" + told.type());
         assertThat(response.headers().getOrDefault("retry-after", "")).isEqualTo(told.retryAfter());
         assertThat(response.headers().containsKey("www-authenticate")).isEqualTo(told.status() == 401);
-        assertThat(problem.path("detail").asText()).isNotEmpty().doesNotContain("secret");
+        assertThat(problem.path("detail").asString()).isNotEmpty().doesNotContain("secret");
         if (told.error() instanceof Overloaded overloaded) {
-            assertThat(problem.get("signal").asText())
+            assertThat(problem.get("signal").asString())
                     .isEqualTo(overloaded.signal().name());
         }
     }
@@ -101,11 +95,11 @@ final class ProblemsTest {
         assertThat(json(Problems.of(new InvalidArgument("target.serviceTags[3]", "r"))
                                 .response())
                         .get("field")
-                        .asText())
+                        .asString())
                 .isEqualTo("tags[3]");
         assertThat(json(Problems.of(new InvalidArgument("instance.host", "r")).response())
                         .get("field")
-                        .asText())
+                        .asString())
                 .isEqualTo("host");
         assertThat(json(Problems.of(new StaleGeneration("m", 7)).response())
                         .get("current")

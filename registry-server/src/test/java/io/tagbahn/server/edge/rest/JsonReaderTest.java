@@ -100,6 +100,7 @@ final class JsonReaderTest {
                 "/**/{}|comments are not allowed",
                 "{'port':NaN}|expected a string",
                 "{'port':08}|invalid number",
+                "{'port':0x8}|invalid number",
                 "{'host':'C:\\data'}|write a backslash as \\\\",
                 "service=books&port=80|expected a string"
             })

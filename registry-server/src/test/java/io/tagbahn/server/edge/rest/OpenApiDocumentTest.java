@@ -3,11 +3,8 @@ package io.tagbahn.server.edge.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.service.Services;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 final class OpenApiDocumentTest {
 
@@ -27,12 +26,8 @@ final class OpenApiDocumentTest {
     private final JsonNode document = document();
 
     private static JsonNode document() {
-        try {
-            return new ObjectMapper()
-                    .readTree(StandardCharsets.UTF_8.decode(RestApi.document()).toString());
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
+        return new ObjectMapper()
+                .readTree(StandardCharsets.UTF_8.decode(RestApi.document()).toString());
     }
 
     @SuppressWarnings({"NullAway", "DataFlowIssue"}) // routes are only inspected, never called
@@ -69,9 +64,9 @@ final class OpenApiDocumentTest {
         Set<String> names = new TreeSet<>();
         for (JsonNode each : operation.path("parameters")) {
             JsonNode parameter =
-                    each.has("$ref") ? document.at(each.get("$ref").asText().substring(1)) : each;
-            if (parameter.get("in").asText().equals("query")) {
-                names.add(parameter.get("name").asText());
+                    each.has("$ref") ? document.at(each.get("$ref").asString().substring(1)) : each;
+            if (parameter.get("in").asString().equals("query")) {
+                names.add(parameter.get("name").asString());
             }
         }
         return names;
@@ -84,8 +79,8 @@ final class OpenApiDocumentTest {
                 .forEach(path -> path.getValue().properties().forEach(operation -> {
                     List<String> described = new ArrayList<>();
                     for (JsonNode parameter : operation.getValue().path("parameters")) {
-                        if (parameter.path("in").asText().equals("path")) {
-                            described.add("{" + parameter.get("name").asText() + "}");
+                        if (parameter.path("in").asString().equals("path")) {
+                            described.add("{" + parameter.get("name").asString() + "}");
                         }
                     }
                     List<String> inPath = new ArrayList<>();
@@ -110,9 +105,8 @@ final class OpenApiDocumentTest {
         document.get("components").properties().forEach(kind -> {
             if (!kind.getKey().equals("securitySchemes")) {
                 kind.getValue()
-                        .fieldNames()
-                        .forEachRemaining(
-                                name -> assertThat(used).contains("#/components/" + kind.getKey() + "/" + name));
+                        .propertyNames()
+                        .forEach(name -> assertThat(used).contains("#/components/" + kind.getKey() + "/" + name));
             }
         });
     }
@@ -124,22 +118,22 @@ final class OpenApiDocumentTest {
     }
 
     private static void assertFormats(String name, JsonNode node) {
-        if (node.path("type").asText().equals("integer")) {
+        if (node.path("type").asString("").equals("integer")) {
             boolean wide = name.endsWith("Millis")
                     || Set.of("generation", "current", "version").contains(name);
-            assertThat(node.path("format").asText()).as(name).isIn(wide ? Set.of("int64") : Set.of("int32", "int64"));
+            assertThat(node.path("format").asString()).as(name).isIn(wide ? Set.of("int64") : Set.of("int32", "int64"));
         }
         if (node.isArray()) {
             node.forEach(element -> assertFormats(name, element));
         }
         node.properties()
-                .forEach(field ->
-                        assertFormats(node.has("in") ? node.path("name").asText() : field.getKey(), field.getValue()));
+                .forEach(field -> assertFormats(
+                        node.has("in") ? node.path("name").asString() : field.getKey(), field.getValue()));
     }
 
     private static void collect(JsonNode node, Set<String> references) {
         if (node.has("$ref")) {
-            references.add(node.get("$ref").asText());
+            references.add(node.get("$ref").asString());
         }
         node.forEach(child -> collect(child, references));
     }
