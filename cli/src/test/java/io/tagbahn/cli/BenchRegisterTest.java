@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -74,7 +75,7 @@ final class BenchRegisterTest {
     }
 
     @Test
-    void measuresEachWayWithALimitedToken(@TempDir Path out) {
+    void measuresEachWayWithALimitedToken(@TempDir Path out) throws IOException {
         shop.succeed("namespace create measured");
         String rule = "read,register namespace=measured name-prefix=tagbahn-bench-";
         String token = TestingRun.at(shop.node(), "token", "create", "--token", shop.root(), "--allow", rule)
@@ -93,7 +94,18 @@ final class BenchRegisterTest {
         assertThat(document.get("rounds").getAsInt()).isEqualTo(5);
         assertThat(document.get("nodes").getAsInt()).isEqualTo(1);
         assertThat(document.get("replicas").getAsInt()).isEqualTo(1);
-        assertThat(out.resolve("register.html")).isNotEmptyFile();
+        String date = document.get("date").getAsString();
+        assertThat(date).matches("\\d{4}-\\d\\d-\\d\\d");
+        for (String file : List.of("register.html", "register-times.svg", "register.csv", "register.json")) {
+            // The chart wraps its notes.
+            String text = Files.readString(out.resolve(file)).replaceAll("</text>\\s*<text[^>]*>", " ");
+            assertThat(text)
+                    .as(file)
+                    .contains(date, document.get("version").getAsString(), System.getProperty("os.arch"));
+            assertThat(text).as(file).containsAnyOf("90th percentile", "p90Millis");
+            assertThat(outcome.err()).containsSubsequence("saved ", file, " in " + out);
+        }
+        assertThat(out.resolve("register-times.svg")).content().contains("are faster because");
         assertNoServiceIn("measured");
     }
 

@@ -2,6 +2,7 @@
 package io.tagbahn.bench.plot;
 
 import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 
 /** A linear axis from zero, with up to five steps of a round size. */
 final class LinearAxis implements Axis {
@@ -30,12 +31,19 @@ final class LinearAxis implements Axis {
         return bottom - (bottom - top) * value / (step * steps);
     }
 
+    /** Returns the value at each step, from zero. */
+    double[] ticks() {
+        return IntStream.rangeClosed(0, steps)
+                .mapToDouble(index -> index * step)
+                .toArray();
+    }
+
     @Override
     public void draw(Svg svg, double left, double right, String unit) {
-        for (int index = 0; index <= steps; index++) {
-            double y = y(index * step);
+        for (double tick : ticks()) {
+            double y = y(tick);
             svg.line(left, y, right, y, "#dddddd");
-            svg.text(left - 6, y + 4, "end", Figure.of(index * step) + " " + unit);
+            svg.text(left - 6, y + 4, "end", Figure.of(tick) + " " + unit);
         }
     }
 }

@@ -42,10 +42,15 @@ public interface Report {
     /** SVG documents, by file name. */
     Map<String, String> plots();
 
+    /** The same documents for use outside the page, where a chart may have to say where and when it was measured. */
+    default Map<String, String> plots(String machine) {
+        return plots();
+    }
+
     /**
      * Renders the whole report as a self-contained page.
      *
-     * @param machine a description of the machine that ran the benchmark
+     * @param machine a description of the machine that ran the benchmark, with the version and the date
      */
     String html(String machine);
 

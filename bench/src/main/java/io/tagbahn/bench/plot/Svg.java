@@ -19,7 +19,9 @@ final class Svg {
                 height,
                 escaped(title)));
         rectangle(0, 0, width, height, "#ffffff");
+        text.append("<g font-weight=\"bold\">");
         text(width / 2.0, 20, "middle", title);
+        text.append("</g>");
     }
 
     void rectangle(double x, double y, double width, double height, String colour) {

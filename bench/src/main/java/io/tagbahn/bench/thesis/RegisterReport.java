@@ -3,10 +3,10 @@ package io.tagbahn.bench.thesis;
 
 import com.google.gson.JsonObject;
 import io.tagbahn.bench.paired.Spread;
-import io.tagbahn.bench.plot.BarPlot;
 import io.tagbahn.bench.plot.Columns;
 import io.tagbahn.bench.plot.Figure;
 import io.tagbahn.bench.plot.Page;
+import io.tagbahn.bench.plot.RangePlot;
 import io.tagbahn.bench.plot.Report;
 import io.tagbahn.bench.thesis.RegisterBench.ClusterSize;
 import io.tagbahn.bench.thesis.RegisterBench.Plan;
@@ -15,6 +15,7 @@ import io.tagbahn.bench.thesis.RoundSchedule.WarmUp;
 import io.tagbahn.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.DoubleStream;
@@ -25,20 +26,50 @@ public final class RegisterReport implements Report {
     /** A run is noisy if the true median of its ratios may differ from the measured one by more than this share. */
     private static final double ERROR_MAX = 0.25;
 
-    private record Row(Experiment way, Summary times, int calls, long bytes, long repeated, Spread ratio) {}
+    private static final String WHY_FASTER =
+            "Several tags in a call are faster because they share one round trip, one instance record"
+                    + " and one lease, and each node receives its share of them in one message.";
+
+    /** Where the nodes ran. */
+    private enum Nodes {
+        BESIDE_THE_CLIENT,
+        ANYWHERE
+    }
+
+    private record Row(
+            Experiment way,
+            Summary times,
+            double p10Millis,
+            double p90Millis,
+            int calls,
+            long bytes,
+            long repeated,
+            Spread ratio) {}
 
     private final Plan plan;
     private final ClusterSize cluster;
     private final WarmUp warmUp;
     private final List<Map<Experiment, Sample>> rounds;
     private final List<Row> rows;
+    private final Nodes nodes;
 
     RegisterReport(Plan plan, ClusterSize cluster, WarmUp warmUp, List<Map<Experiment, Sample>> rounds) {
+        this(plan, cluster, warmUp, rounds, Nodes.ANYWHERE);
+    }
+
+    private RegisterReport(
+            Plan plan, ClusterSize cluster, WarmUp warmUp, List<Map<Experiment, Sample>> rounds, Nodes nodes) {
+        this.nodes = nodes;
         this.plan = plan;
         this.cluster = cluster;
         this.warmUp = warmUp;
         this.rounds = List.copyOf(rounds);
         this.rows = rounds.get(0).keySet().stream().sorted().map(this::row).toList();
+    }
+
+    /** Returns a report which says that the nodes shared the client's machine. */
+    public RegisterReport withLocalNodes() {
+        return new RegisterReport(plan, cluster, warmUp, rounds, Nodes.BESIDE_THE_CLIENT);
     }
 
     private List<Sample> samples(Experiment way) {
@@ -49,13 +80,21 @@ public final class RegisterReport implements Report {
 
     private Row row(Experiment way) {
         List<Sample> samples = samples(way);
+        long[] nanos = samples.stream().mapToLong(Sample::nanos).sorted().toArray();
         return new Row(
                 way,
-                Summary.ofNanos(samples.stream().mapToLong(Sample::nanos).toArray()),
+                Summary.ofNanos(nanos),
+                percentileMillis(nanos, 10),
+                percentileMillis(nanos, 90),
                 samples.get(0).calls(),
                 samples.get(0).bytes(),
                 samples.stream().mapToLong(Sample::repeated).sum(),
                 Spread.of(ratios(rounds, way)));
+    }
+
+    /** Uses the nearest rank. */
+    private static double percentileMillis(long[] sortedNanos, int percent) {
+        return sortedNanos[Math.ceilDiv(percent * sortedNanos.length, 100) - 1] / 1e6;
     }
 
     static DoubleStream ratios(List<Map<Experiment, Sample>> rounds, Experiment way) {
@@ -131,7 +170,8 @@ public final class RegisterReport implements Report {
                 "Calls and bytes count the requests of one round.",
                 "Repeated calls are those that the client had to send again, summed over all rounds.",
                 "A ratio divides the single-name time by that row's time in the same round. The table has the median.",
-                "Every tag was discovered after each registration.");
+                "Every tag was discovered after each registration.",
+                WHY_FASTER);
     }
 
     private static Columns<Row> columns() {
@@ -145,7 +185,9 @@ public final class RegisterReport implements Report {
                 .add("repeated", Row::repeated)
                 .add("ratio", row -> row.ratio().median())
                 .add("ratioMin", row -> row.ratio().min())
-                .add("ratioMax", row -> row.ratio().max());
+                .add("ratioMax", row -> row.ratio().max())
+                .add("p10Millis", Row::p10Millis)
+                .add("p90Millis", Row::p90Millis);
     }
 
     @Override
@@ -166,29 +208,64 @@ public final class RegisterReport implements Report {
         document.addProperty("noisy", repeated() > 0 || ratiosDisagree());
         document.addProperty("warmUpTimedOut", warmUp == WarmUp.TIMED_OUT);
         document.addProperty("conclusion", String.join("\n", conclusion()));
+        document.addProperty("explanation", WHY_FASTER);
         return document;
     }
 
-    private String plot() {
-        List<BarPlot.Bar> bars = rows.stream()
-                .map(row -> BarPlot.Bar.of(row.times().medianMillis()))
-                .toList();
-        List<String> labels = rows.stream().map(row -> row.way().label()).toList();
-        return new BarPlot(title(), "ms", labels, List.of(new BarPlot.Series("median", bars)), "Lower is better.")
-                .linearSvg();
+    private String plot(List<String> moreNotes) {
+        List<String> notes = new ArrayList<>();
+        notes.add(title() + ". Bars show the median, and error bars the 10th to the 90th percentile."
+                + " Each ratio is the median of the ratios within the rounds.");
+        notes.addAll(moreNotes);
+        return new RangePlot(
+                        "Single-name and multi-tag registration",
+                        "Time to register all tags, in milliseconds (lower is better)",
+                        rows.stream().map(RegisterReport::bar).toList(),
+                        notes)
+                .svg();
+    }
+
+    private static RangePlot.Bar bar(Row row) {
+        String way = row.way().label().replace("register, ", "");
+        String time = Figure.of(row.times().medianMillis()) + " ms";
+        return new RangePlot.Bar(
+                List.of(
+                        way.substring(0, 1).toUpperCase(Locale.ROOT) + way.substring(1),
+                        Plural.of(row.calls(), "call")),
+                row.times().medianMillis(),
+                row.p10Millis(),
+                row.p90Millis(),
+                row.way() == Experiment.REGISTER_SINGLE
+                        ? List.of(time)
+                        : List.of(time, Figure.of(row.ratio().median()) + " times as fast"));
+    }
+
+    private String origin(String machine) {
+        return switch (nodes) {
+            case BESIDE_THE_CLIENT -> "The client and all nodes shared one machine: " + machine + ".";
+            case ANYWHERE -> "The client ran on " + machine + ".";
+        };
     }
 
     @Override
     public Map<String, String> plots() {
-        return Map.of("times", plot());
+        return Map.of("times", plot(List.of()));
+    }
+
+    /** The chart also repeats the conclusion's warnings, because its reader may see nothing else. */
+    @Override
+    public Map<String, String> plots(String machine) {
+        List<String> notes = new ArrayList<>(List.of(WHY_FASTER, origin(machine)));
+        conclusion().stream().skip(1).forEach(notes::add);
+        return Map.of("times", plot(notes));
     }
 
     @Override
     public String html(String machine) {
         return new Page("Single-name and multi-tag registration")
                 .preformatted(conclusion())
-                .paragraph("The client ran on " + machine + ".")
-                .plot(plot())
+                .paragraph(origin(machine))
+                .plot(plot(List.of()))
                 .table(summary())
                 .preformatted(legend())
                 .end();

@@ -3,6 +3,7 @@ package io.tagbahn.bench.thesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import io.tagbahn.bench.thesis.RegisterBench.ClusterSize;
 import io.tagbahn.bench.thesis.RegisterBench.Plan;
 import io.tagbahn.bench.thesis.RegisterBench.Sample;
@@ -51,10 +52,26 @@ final class RegisterReportTest {
     void oneOutlierAmongManyRoundsChangesOnlyTheRange() {
         RegisterReport report = report(0, 80, 75, 85, 80, 400, 78, 82, 80, 80);
         assertThat(report.csv().lines())
-                .contains("single,80,75,400,60,9000,0,1,1,1", "batch30,10,10,10,2,3000,0,8,7.5,40");
+                .contains("single,80,75,400,60,9000,0,1,1,1,75,400", "batch30,10,10,10,2,3000,0,8,7.5,40,10,10");
         assertThat(report.json().get("ratio").getAsDouble()).isEqualTo(8);
         assertThat(report.json().get("noisy").getAsBoolean()).isFalse();
         assertThat(report.conclusion()).hasSize(1);
+    }
+
+    @Test
+    void errorBarsLeaveOutTheOutliers() {
+        RegisterReport report = report(0, 5, 71, 72, 73, 74, 75, 76, 77, 78, 79, 900);
+        JsonObject single = report.json().getAsJsonArray("rows").get(0).getAsJsonObject();
+        assertThat(single.get("p10Millis").getAsDouble()).isEqualTo(71);
+        assertThat(single.get("p90Millis").getAsDouble()).isEqualTo(79);
+        assertThat(report.plots().get("times")).contains(">75 ms<", ">7.5 times as fast<", ">80<");
+    }
+
+    @Test
+    void savedChartHasTheMachineAndTheWarnings() {
+        RegisterReport noisy = report(2, 80, 80, 80, 80, 80);
+        assertThat(noisy.plots("a laptop").get("times")).contains("The client ran on a laptop.", "too noisy");
+        assertThat(noisy.withLocalNodes().plots("a laptop").get("times")).contains("shared one machine: a laptop.");
     }
 
     @Test

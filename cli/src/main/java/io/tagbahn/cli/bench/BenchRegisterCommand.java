@@ -101,7 +101,7 @@ final class BenchRegisterCommand implements Callable<Integer> {
         Optional<RoundSchedule> requested = Optional.ofNullable(duration).map(this::fixedSchedule);
         RegisterReport report = ProcessBenchmark.execute(environment, (children, progress) -> {
             if (!registry.namesNodes()) {
-                return measureOwnCluster(plan, requested, children, progress);
+                return measureOwnCluster(plan, requested, children, progress).withLocalNodes();
             }
             RoundSchedule schedule = requested.orElseGet(() -> fixedSchedule(RUNNING_CLUSTER_DURATION));
             return measure(plan, schedule, registry.apply(environment, namespace.target(environment)), progress);

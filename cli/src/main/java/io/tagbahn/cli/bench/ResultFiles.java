@@ -9,7 +9,15 @@ import io.tagbahn.cli.console.HelpGroup;
 import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.Table;
+import io.tagbahn.server.node.Build;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -51,27 +59,57 @@ final class ResultFiles {
     /** @param results the report's JSON, with the caller's additions */
     void publish(String name, JsonObject results, Report report, Environment environment) {
         JsonObject document = new JsonObject();
+        String date = LocalDate.now(ZoneOffset.UTC).toString();
+        document.addProperty("date", date);
+        document.addProperty("version", version());
         document.add("machine", MachineInfo.here());
         results.asMap().forEach(document::add);
         quickNote.ifPresent(note -> document.addProperty("quickRun", note));
+        Optional<String> saved;
         try {
-            if (out != null) {
-                save(out, name, document, report);
-            }
+            saved = Optional.ofNullable(out).map(folder -> save(folder, files(name, document, report, date)));
         } finally {
             print(document, report, environment); // a bad --out must not lose the results of a long run
         }
+        environment.out().flush();
+        saved.ifPresent(environment::printStatus);
     }
 
-    private void save(Path folder, String name, JsonObject document, Report report) {
-        Folders.write(folder.resolve(name + ".json"), document + "\n");
-        Folders.write(folder.resolve(name + ".csv"), report.csv());
-        report.moreTables()
-                .forEach((part, table) -> Folders.write(folder.resolve(name + "-" + part + ".csv"), Report.csv(table)));
-        String machine = MachineInfo.summary()
+    /** Writes the files, and returns a message that says where they are. */
+    private static String save(Path folder, Map<String, String> files) {
+        files.forEach((file, text) -> Folders.write(folder.resolve(file), text));
+        return "saved " + String.join(", ", files.keySet()) + " in "
+                + folder.toAbsolutePath().normalize();
+    }
+
+    private static String version() {
+        return Objects.requireNonNullElse(ResultFiles.class.getPackage().getImplementationVersion(), "(not packaged)")
+                + Build.commit().map(id -> " (commit " + id + ")").orElse("");
+    }
+
+    /** Returns the content of each file by its name. */
+    private Map<String, String> files(String name, JsonObject document, Report report, String date) {
+        String origin = MachineInfo.summary() + ", with Tagbahn " + version() + ", on " + date
                 + quickNote.map(note -> ". Quick run: " + note).orElse("");
-        Folders.write(folder.resolve(name + ".html"), report.html(machine));
-        report.plots().forEach((plot, svg) -> Folders.write(folder.resolve(name + "-" + plot + ".svg"), svg));
+        Map<String, String> files = new LinkedHashMap<>();
+        files.put(name + ".html", report.html(origin));
+        report.plots(origin).forEach((plot, svg) -> files.put(name + "-" + plot + ".svg", svg));
+        files.put(name + ".csv", Report.csv(withOrigin(report.table(), date)));
+        report.moreTables().forEach((part, table) -> files.put(name + "-" + part + ".csv", Report.csv(table)));
+        files.put(name + ".json", document + "\n");
+        return files;
+    }
+
+    /** Appends the date, the version and the machine to each row, so that the rows of several runs can share a sheet. */
+    private static List<List<String>> withOrigin(List<List<String>> table, String date) {
+        List<String> origin = List.of(date, version(), MachineInfo.summary().replace(',', ';'));
+        List<List<String>> rows = new ArrayList<>();
+        for (List<String> row : table) {
+            List<String> cells = new ArrayList<>(row);
+            cells.addAll(rows.isEmpty() ? List.of("date", "version", "machine") : origin);
+            rows.add(cells);
+        }
+        return rows;
     }
 
     private void print(JsonObject document, Report report, Environment environment) {
