@@ -13,6 +13,11 @@ import io.tagbahn.model.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -24,6 +29,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the packaged distribution as users and scripts do. */
 @Tag("extended")
@@ -78,42 +85,65 @@ final class DistributionIT {
 
     @Tag("slow")
     @Test
-    void demoTextOutputExplainsEachMatch() {
-        try (TestingProcess demo = TestingProcess.start(folder, "demo")) {
-            assertThat(demo.exitCode()).isZero();
-            assertThat(demo.out())
-                    .contains(
-                            ":Livro :temUmGenero :Terror", "because :Livro rdfs:subClassOf :Obra", "172.17.0.11:8080");
+    void keptDemoServesTheExampleUntilStopped() throws IOException, InterruptedException {
+        try (TestingProcess demo = TestingProcess.start(folder, "demo", "--keep")) {
+            String address = demo.awaitLine("Registry nodes run at ").replaceAll("\\.$", "");
+            await().atMost(Duration.ofMinutes(3))
+                    .until(() -> demo.err().contains(":Obra") && demo.err().endsWith(address + System.lineSeparator()));
+            assertThat(demo.err()).containsPattern("the console is at http://127.0.0.1:\\d+/");
+            List<ProcessHandle> providers = demo.handle().children().toList();
+            assertThat(providers).hasSize(2).allMatch(provider -> demo.err().contains("has pid " + provider.pid()));
+            assertThat(demo.err().lines().filter(line -> line.startsWith("  tagbahn ")))
+                    .isNotEmpty()
+                    .allSatisfy(line -> succeed(line.substring("  tagbahn ".length())));
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(succeed("callers --registry " + address))
+                            .containsSubsequence("checkout", "cheapest.rq"));
+
+            // The first steps of the guide for Jena and of the tutorial.
+            succeed("ontology put examples/payments/taxonomy.yaml --registry " + address);
+            succeed("ontology put examples/shop/shop.yaml --registry " + address);
+            String routes =
+                    Path.of("../examples/payments/routes.yaml").toAbsolutePath().toString();
+            try (TestingProcess router = TestingProcess.start(
+                            folder, "route", "--registry", address, "--listen", "127.0.0.1:0", "--routes", routes);
+                    HttpClient http = HttpClient.newHttpClient()) {
+                URI charge = URI.create("http://" + router.awaitLine("ready http=") + "/charge?currency=EUR");
+                HttpRequest request = HttpRequest.newBuilder(charge)
+                        .POST(BodyPublishers.noBody())
+                        .build();
+                assertThat(http.send(request, BodyHandlers.ofString()).body()).isEqualTo("paid acme in EUR");
+            }
+
+            assertThat(demo.terminate().exitCode()).isZero();
+            assertThat(providers).noneMatch(ProcessHandle::isAlive);
         }
     }
 
+    private static String succeed(String command) {
+        TestingRun.Outcome outcome =
+                TestingRun.of(command.replace("examples/", "../examples/").split(" "));
+        assertThat(outcome.exitCode()).as(command + ": " + outcome.err()).isZero();
+        return outcome.out();
+    }
+
     @Tag("slow")
-    @Test
-    void keptDemoServesUntilStopped() {
-        try (TestingProcess demo = TestingProcess.start(folder, "demo", "--keep")) {
-            String address = demo.awaitLine("Registry nodes run at ").replaceAll("\\.$", "");
-            demo.awaitLine("Which services offer horror works?");
-            assertThat(TestingRun.of("names", "--registry", address).out().lines())
-                    .hasSize(9 + 6 + 8);
-            await().untilAsserted(() -> assertThat(
-                            TestingRun.of("callers", "--registry", address).out())
-                    .containsSubsequence("checkout", "fast-payment", "parcels", "storefront", "catalog"));
-            await().atMost(Duration.ofSeconds(90))
-                    .until(() -> demo.err().contains("ontology list")
-                            && demo.err().endsWith(address + System.lineSeparator()));
-            assertThat(demo.err())
-                    .contains("tagbahn names --registry " + address)
-                    .containsPattern("the console is at http://127.0.0.1:\\d+/");
-            for (String command : demo.err()
-                    .lines()
-                    .filter(line -> line.startsWith("  tagbahn "))
-                    .map(line -> line.substring("  tagbahn ".length()))
-                    .toList()) {
-                assertThat(TestingRun.of(command.split(" ")).exitCode())
-                        .as(command)
-                        .isZero();
-            }
-            assertThat(demo.terminate().exitCode()).isZero();
+    @ParameterizedTest
+    @ValueSource(strings = {"TERM", "KILL"})
+    void providersDoNotOutliveAnInterruptedDemo(String signal) throws IOException, InterruptedException {
+        Map<String, String> variables = Map.of("TAGBAHN_JVM_OPTS", "-Djava.io.tmpdir=" + folder);
+        try (TestingProcess demo = TestingProcess.start(folder, TestingProcess.script(), variables, "demo", "--keep")) {
+            demo.awaitLine("Registry nodes run at ");
+            List<ProcessHandle> providers = demo.handle().children().toList();
+            assertThat(providers).isNotEmpty();
+
+            demo.signal(signal);
+
+            assertThat(demo.endsWithin(Duration.ofMinutes(2))).isTrue();
+            // An orphan that has exited has no command, even if nothing has reaped it yet.
+            await().atMost(Duration.ofMinutes(2))
+                    .until(() -> providers.stream()
+                            .allMatch(provider -> provider.info().command().isEmpty()));
         }
     }
 

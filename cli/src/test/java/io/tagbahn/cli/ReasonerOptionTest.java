@@ -138,32 +138,6 @@ final class ReasonerOptionTest {
     }
 
     @Test
-    void demoShowsTheShopTheOwnersAndJenaInTheClient() throws IOException {
-        String readme = Files.readString(Path.of("../README.md"));
-        String command = "tagbahn discover --concept payment\n";
-        int result = readme.indexOf(command) + command.length();
-        String rules = Files.readString(Path.of(EXAMPLES + "fast.rules"));
-
-        String demo = TestingRun.of("demo").out();
-
-        assertThat(demo)
-                .containsSubsequence(
-                        Files.readString(Path.of(EXAMPLES + "shop.yaml")).indent(2),
-                        readme.substring(result, readme.indexOf("```", result)),
-                        rules.substring(rules.indexOf('[')).indent(2),
-                        "acme-pay-1",
-                        "ran Jena's RDFS reasoner, and found the same hosts.")
-                .doesNotContain("slow-pay-1");
-        List<String> owners = demo.lines()
-                .filter(line -> line.matches(".*  node-\\d, node-\\d"))
-                .toList();
-        assertThat(owners).hasSize(10);
-        for (String node : List.of("node-1", "node-2", "node-3")) {
-            assertThat(owners).filteredOn(line -> line.contains(node)).hasSizeBetween(1, 9);
-        }
-    }
-
-    @Test
     void documentedCommandsPrintWhatThePageShows() throws IOException {
         String[] steps = String.join("", blocks("console")).split("\\$ tagbahn ", -1);
         assertThat(steps)

@@ -1,20 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.command;
 
+import io.tagbahn.bench.process.ChildProcess;
+import io.tagbahn.bench.process.ChildProcesses;
+import io.tagbahn.cli.command.DemoPayments.Payment;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.Folders;
 import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.Table;
 import io.tagbahn.cli.terms.TermExpander;
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.SemanticIndex;
+import io.tagbahn.client.calls.CallFailure;
 import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.internal.description.Facts;
@@ -23,11 +26,16 @@ import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.node.config.ClusterSettings;
 import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.text.Durations;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -39,11 +47,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "demo",
         description = {
-            "Run an example shop and the thesis's case study on three local nodes.",
+            "Run the payments example and the thesis's case study on three local nodes.",
             "",
-            "Finds the shop's payment services by concept, shows which nodes store each tag, and lets Jena in the client"
-                    + " select a new provider by the facts that it registers. Then searches for the case study's horror works."
-                    + " With --json, prints only the case study's matches."
+            "Two provider processes register their fees. A checkout selects the cheapest with SPARQL and pays in two currencies."
+                    + " The demo kills that provider, and pays its backup. It then searches for the case study's horror works."
+                    + " With --json, it prints only the case study's matches."
         },
         footer = {"", "Example:", "  tagbahn demo --keep"})
 public final class DemoCommand implements Callable<Integer> {
@@ -58,7 +66,8 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Option(
             names = "--keep",
-            description = "Keep the nodes running until interrupted, and print the console's address.")
+            description =
+                    "Keep the nodes and the providers running until interrupted, and print the console's address.")
     private boolean keep;
 
     public DemoCommand(Environment environment) {
@@ -68,34 +77,58 @@ public final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         environment.stop().enableGracefulStop();
-        CaseStudy study = CaseStudy.load();
         Path data = Folders.temporary();
+        try (ChildProcesses children = new ChildProcesses(data, environment.stop()::check)) {
+            return run(data, children);
+        } catch (IOException e) {
+            environment.stop().check(); // Ctrl-C reaches the providers too.
+            throw new UncheckedIOException(e.getMessage(), e);
+        } catch (CallFailure e) {
+            environment.stop().check();
+            throw e;
+        } finally {
+            Folders.remove(data);
+        }
+    }
+
+    private int run(Path data, ChildProcesses children) throws IOException, InterruptedException {
+        // The providers' JVMs start while the nodes form their cluster.
+        List<ChildProcess> providers = new ArrayList<>();
+        if (keep || !json.isEnabled()) {
+            for (String name : DemoPayments.PROVIDERS) {
+                providers.add(DemoPayments.startProvider(children, name));
+            }
+        }
         try (Node first = start(data, "node-1", "");
                 Node second = start(data, "node-2", first.advertised().toString());
                 Node third = start(data, "node-3", first.advertised().toString())) {
             List<Node> nodes = List.of(first, second, third);
-            List<HostPort> addresses = nodes.stream().map(Node::advertised).toList();
             awaitReady(nodes);
-            narrate("Registry nodes run at " + listed(addresses) + ".");
-            RegistryClientConfig config = RegistryOptions.configOf(addresses);
-            try (RegistryClient client = RegistryOptions.connect(config);
-                    DemoShop shop = new DemoShop(client, config)) {
-                if (keep || !json.isEnabled()) {
-                    showConcepts(client, shop);
-                    showFacts(client, shop);
+            String addresses = listed(nodes.stream().map(Node::advertised).toList());
+            narrate("Registry nodes run at " + addresses + ".");
+            try (RegistryClient client = RegistryOptions.connect(DemoPayments.clientConfig(addresses))) {
+                if (providers.isEmpty()) {
+                    return showCaseStudy(client);
                 }
-                register(client, study);
-                int exitCode = ask(client, study);
-                if (keep) {
-                    shop.startCallers();
-                    keepRunning(first, addresses);
-                } else {
-                    narrate("", "Run 'tagbahn demo --keep' to leave the nodes running and open their console.");
+                showTaxonomy(client);
+                Map<String, ChildProcess> byAddress = showProviders(client, children, providers, addresses);
+                try (DemoPayments checkout = new DemoPayments(addresses)) {
+                    ChildProcess killed = showPayments(checkout, byAddress);
+                    int exitCode = showCaseStudy(client);
+                    if (keep) {
+                        ChildProcess restarted = DemoPayments.startProvider(children, killed.name());
+                        restarted.sendLine(addresses);
+                        children.awaitReady(restarted);
+                        providers.set(providers.indexOf(killed), restarted);
+                        keepRunning(first, addresses, providers);
+                    } else {
+                        narrate(
+                                "",
+                                "Run 'tagbahn demo --keep' to leave the nodes and providers running, with a web console.");
+                    }
+                    return exitCode;
                 }
-                return exitCode;
             }
-        } finally {
-            Folders.remove(data);
         }
     }
 
@@ -134,47 +167,90 @@ public final class DemoCommand implements Callable<Integer> {
         return addresses.stream().map(HostPort::toString).collect(Collectors.joining(","));
     }
 
-    private void showConcepts(RegistryClient client, DemoShop shop) {
-        shop.open();
-        narrate("", "1. A shop's services register by name. A few lines of YAML say what each one offers:", "");
-        quote(DemoShop.taxonomy());
-        narrate("", "Which services take payments? Query: tagbahn discover --concept payment", "");
-        show(SemanticReport.of(client, MatchQuery.parse("payment"), Optional.empty()));
+    private void showTaxonomy(RegistryClient client) {
+        client.ontologies().put(DemoPayments.taxonomy());
+        narrate("", "1. The taxonomy of examples/payments says that cards and wallets are kinds of payment:", "");
+        quote(DemoPayments.excerpt(DemoPayments.TAXONOMY));
     }
 
-    private void showFacts(RegistryClient client, DemoShop shop) throws InterruptedException {
-        List<Tag> tags = new ArrayList<>(Tag.parseAll("services", DemoShop.SERVICES));
-        narrate("", "2. Two new providers, which the YAML does not name, describe themselves in Turtle:", "");
-        for (Description each : List.of(shop.addProvider("acme-pay", 1), shop.addProvider("slow-pay", 30))) {
-            quote(each.toString().replaceAll("@prefix.*", "").strip());
-            each.tags().stream()
-                    .filter(tag -> tag instanceof Statement statement && !Facts.isLinkToOriginal(statement))
-                    .forEach(tags::add);
+    /** Lets the providers register, and returns them by their addresses. */
+    private Map<String, ChildProcess> showProviders(
+            RegistryClient client, ChildProcesses children, List<ChildProcess> providers, String nodes)
+            throws IOException, InterruptedException {
+        for (ChildProcess provider : providers) {
+            provider.sendLine(nodes);
         }
+        narrate("", "2. Two providers start as processes of their own, and register their descriptions in RDF:", "");
+        Map<String, ChildProcess> byAddress = new LinkedHashMap<>();
+        for (ChildProcess provider : providers) {
+            byAddress.put(children.awaitReady(provider).getFirst(), provider);
+            quote(DemoPayments.excerpt(provider.name() + ".ttl"));
+        }
+        showOwners(client, providers.getFirst().name());
+        return byAddress;
+    }
+
+    private void showOwners(RegistryClient client, String provider) {
         narrate(
                 "",
-                "Each statement becomes a tag. A consistent hashing ring gives each name and tag to two of the three nodes:",
+                "Each statement becomes a tag, which a consistent hashing ring gives to two nodes. These are "
+                        + provider + "'s:",
                 "");
-        show(tags.stream()
+        show(DemoPayments.description(provider).tags().stream()
+                .filter(tag -> tag instanceof Statement statement && !Facts.isLinkToOriginal(statement))
                 .map(Tag::spelling)
                 .map(tag -> List.of(
-                        "  " + DiscoveryReport.shown(tag, DemoShop.TERMS), String.join(", ", client.owners(tag))))
+                        "  " + DiscoveryReport.shown(tag, DemoPayments.TERMS), String.join(", ", client.owners(tag))))
                 .toList());
+    }
 
+    /** Pays in two currencies, kills the cheapest provider of euros, and pays again. Returns the killed provider. */
+    private ChildProcess showPayments(DemoPayments checkout, Map<String, ChildProcess> byAddress)
+            throws InterruptedException {
+        narrate("", "3. A checkout runs this query with Jena, and sends each payment to the cheapest provider:", "");
+        quote(DemoPayments.excerpt(DemoPayments.QUERY));
+        narrate("");
+        checkout.awaitReady();
+        Payment inEuros = pay(checkout, "EUR");
+        pay(checkout, "USD");
+
+        ChildProcess cheapest = Objects.requireNonNull(byAddress.get(inEuros.address()), inEuros.address());
+        cheapest.kill();
         narrate(
                 "",
-                "3. The checkout wants its money within two days. Its client runs this Jena rule over all tags:",
+                "4. The demo kills " + cheapest.name()
+                        + " with SIGKILL, so it cannot deregister. The next payment reaches its backup:",
                 "");
-        quote(DemoShop.rule());
-        narrate("", "Which providers are fast? Query in the client: :fast-payment", "");
-        show(shop.selectFastProviders());
+        pay(checkout, "EUR");
+        return cheapest;
+    }
+
+    private Payment pay(DemoPayments checkout, String currency) {
+        environment.stop().check();
+        Payment payment = checkout.pay(currency);
+        narrate(String.format(
+                Locale.ROOT,
+                "  %s  %-11s  fee %.2f  %s responds \"%s\"",
+                currency,
+                DemoPayments.TERMS.abbreviate(new Iri(payment.provider()).ntriples()),
+                payment.fee(),
+                payment.address(),
+                payment.receipt()));
+        return payment;
+    }
+
+    private int showCaseStudy(RegistryClient client) {
+        environment.stop().check();
+        CaseStudy study = CaseStudy.load();
+        register(client, study);
+        return ask(client, study);
     }
 
     private void register(RegistryClient client, CaseStudy study) {
         client.ontologies().put(CaseStudy.ontology());
         narrate(
                 "",
-                "4. In the thesis's case study, hosts offer works (Obra), such as books (Livro) and films (Filme):",
+                "5. In the thesis's case study, hosts offer works (Obra), such as books (Livro) and films (Filme):",
                 "");
         List<List<String>> rows = new ArrayList<>();
         study.entries().forEach((instance, tags) -> {
@@ -204,31 +280,27 @@ public final class DemoCommand implements Callable<Integer> {
         return found.exitCode();
     }
 
-    private void keepRunning(Node first, List<HostPort> addresses) {
+    private void keepRunning(Node first, String addresses, List<ChildProcess> providers) {
         environment.out().flush();
         environment.runAsDaemon();
         first.httpAddress()
                 .ifPresent(
                         http -> environment.printStatus("the console is at http://127.0.0.1:" + http.getPort() + "/"));
-        environment.printStatus("the nodes keep running until you press Ctrl-C; in another terminal, try:");
+        environment.printStatus("both providers are running again: "
+                + providers.stream()
+                        .map(provider -> provider.name() + " has pid " + provider.pid())
+                        .collect(Collectors.joining(", and ")));
+        environment.printStatus("everything keeps running until you press Ctrl-C; in another terminal, try:");
         for (String command : List.of(
+                "discover --sparql examples/payments/cheapest.rq --bind currency=:EUR",
                 "discover --concept payment --explain",
                 "callers",
-                "describe acme-pay-1",
-                "owners cards",
-                "concepts",
-                "names",
+                "describe acme-1",
                 "ontology list",
                 "discover --concept :Obra --prefix =http://example.org/obras# --explain")) {
-            environment.err().println("  tagbahn " + command + " --registry " + listed(addresses));
+            environment.err().println("  tagbahn " + command + " --registry " + addresses);
         }
         environment.stop().await();
-    }
-
-    private void show(DiscoveryReport report) {
-        if (!json.isEnabled()) {
-            report.print(environment, DemoShop.TERMS, Namespace.DEFAULT);
-        }
     }
 
     private void show(List<List<String>> rows) {
@@ -246,6 +318,7 @@ public final class DemoCommand implements Callable<Integer> {
             for (String line : lines) {
                 environment.out().line(line);
             }
+            environment.out().flush();
         }
     }
 }
