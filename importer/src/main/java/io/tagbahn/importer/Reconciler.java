@@ -358,23 +358,27 @@ public final class Reconciler {
 
     private void record(Write write, Outcome outcome) {
         InstanceId id = write.id();
-        if (outcome instanceof Outcome.Written written) {
-            if (write.copy().isPresent()) {
-                stored.put(id, new Stored(write.copy().get(), written.generation()));
-                pastGenerations.remove(id);
-            } else {
-                retryRefused(Optional.ofNullable(stored.remove(id))
-                        .map(deleted -> deleted.entry().instance().serviceName()));
-                remember(id, written.generation());
+        switch (outcome) {
+            case Outcome.Written written -> {
+                if (write.copy().isPresent()) {
+                    stored.put(id, new Stored(write.copy().get(), written.generation()));
+                    pastGenerations.remove(id);
+                } else {
+                    retryRefused(Optional.ofNullable(stored.remove(id))
+                            .map(deleted -> deleted.entry().instance().serviceName()));
+                    remember(id, written.generation());
+                }
+                listener.accept(id, write.change());
             }
-            listener.accept(id, write.change());
-        } else if (outcome instanceof Outcome.Overtaken overtaken) {
-            remember(id, overtaken.generation());
-            contested.add(id);
-        } else if (outcome instanceof Outcome.Invalid invalid) {
-            skipped.put(id, invalid.reason());
-            if (write.change() == Change.CREATED) {
-                refused.add(id);
+            case Outcome.Overtaken overtaken -> {
+                remember(id, overtaken.generation());
+                contested.add(id);
+            }
+            case Outcome.Invalid invalid -> {
+                skipped.put(id, invalid.reason());
+                if (write.change() == Change.CREATED) {
+                    refused.add(id);
+                }
             }
         }
     }

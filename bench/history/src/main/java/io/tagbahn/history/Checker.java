@@ -42,14 +42,15 @@ final class Checker {
     Report check(List<Write> writes, List<Result> results, List<Watch.Divergence> divergences) {
         for (Result result : results) {
             causes.ifPresent(known -> checkAvailable(result, known));
-            if (result.content() instanceof Result.Answers answers) {
-                checkAnswers(result, answers);
-            } else if (result.content() instanceof Result.Listing listing) {
-                model.entries(listing.prefix())
-                        .forEach(entry ->
-                                checkListed(result, entry, listing.listed().contains(entry)));
-            } else if (result.content() instanceof Result.Services services) {
-                model.entries(services.prefix()).forEach(service -> checkService(result, service, services));
+            switch (result.content()) {
+                case Result.Answers answers -> checkAnswers(result, answers);
+                case Result.Listing listing ->
+                    model.entries(listing.prefix())
+                            .forEach(entry ->
+                                    checkListed(result, entry, listing.listed().contains(entry)));
+                case Result.Services services ->
+                    model.entries(services.prefix()).forEach(service -> checkService(result, service, services));
+                case Result.Failure _ -> {}
             }
         }
         divergences.forEach(this::checkDivergence);

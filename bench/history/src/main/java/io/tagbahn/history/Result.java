@@ -59,12 +59,11 @@ record Result(String via, Interval interval, Content content, Cause.Effect incom
 
     /** Returns the number of parts that take memory. */
     int size() {
-        if (content instanceof Answers answers) {
-            return answers.byQuery().size();
-        }
-        if (content instanceof Services services) {
-            return services.listed().size();
-        }
-        return content instanceof Listing listing ? listing.listed().size() : 0;
+        return switch (content) {
+            case Answers answers -> answers.byQuery().size();
+            case Services services -> services.listed().size();
+            case Listing listing -> listing.listed().size();
+            case Failure _ -> 0;
+        };
     }
 }

@@ -4,8 +4,16 @@ package io.tagbahn.grpc;
 import io.grpc.Status;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
+import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.NotFound;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.OutcomeUnknown;
+import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.model.Unreachable;
 
 /**
  * Maps resolution failures to gRPC statuses.
@@ -24,14 +32,21 @@ final class RegistryStatus {
     }
 
     private static Status code(RegistryException error) {
-        if (error instanceof Unauthorized unauthorized) {
-            return unauthorized.reason() == Unauthorized.Reason.NOT_ALLOWED
-                    ? Status.PERMISSION_DENIED
-                    : Status.UNAUTHENTICATED;
-        }
-        return error instanceof InvalidArgument || error instanceof InvalidServiceName
-                ? Status.INTERNAL
-                : Status.UNAVAILABLE;
+        return switch (error) {
+            case Unauthorized unauthorized ->
+                unauthorized.reason() == Unauthorized.Reason.NOT_ALLOWED
+                        ? Status.PERMISSION_DENIED
+                        : Status.UNAUTHENTICATED;
+            case InvalidArgument _, InvalidServiceName _ -> Status.INTERNAL;
+            case NoPeersAvailable _,
+                    NotFound _,
+                    NotReady _,
+                    OutcomeUnknown _,
+                    Overloaded _,
+                    RegistryFault _,
+                    StaleGeneration _,
+                    Unreachable _ -> Status.UNAVAILABLE;
+        };
     }
 
     /** Treated as transient, because the token or CA file may be mounted later. */

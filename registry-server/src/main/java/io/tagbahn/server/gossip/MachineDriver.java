@@ -227,15 +227,7 @@ final class MachineDriver {
     private void execute(List<Effect> effects, @Nullable CompletableFuture<byte[]> response) {
         boolean changed = false;
         for (Effect effect : effects) {
-            switch (effect) {
-                case Effect.Send send ->
-                    addresses
-                            .of(send.to(), ticker.getAsLong())
-                            .ifPresent(to -> port.send(to, cipher.seal(send.datagram())));
-                case Effect.Reply reply when response != null -> response.complete(reply.message());
-                case Effect.Changed _, Effect.Forgotten _ -> changed = true;
-                default -> changed |= execute(effect);
-            }
+            changed |= execute(effect, response);
         }
         port.flush();
         if (changed) {
@@ -263,42 +255,51 @@ final class MachineDriver {
     }
 
     /** Executes one effect and returns whether the member list has changed. */
-    private boolean execute(Effect effect) {
-        if (effect instanceof Effect.OpenStream stream) {
-            open(stream);
-        } else if (effect instanceof Effect.PushStream push) {
-            HostPort to = open.remove(push.stream());
-            if (to != null) {
-                streams.exchange(to, push.message(), MembershipConfig.STREAM_TIMEOUT)
-                        .whenComplete((none, error) -> logPushFailure(to, error));
+    private boolean execute(Effect effect, @Nullable CompletableFuture<byte[]> response) {
+        switch (effect) {
+            case Effect.OpenStream stream -> open(stream);
+            case Effect.PushStream push -> {
+                HostPort to = open.remove(push.stream());
+                if (to != null) {
+                    streams.exchange(to, push.message(), MembershipConfig.STREAM_TIMEOUT)
+                            .whenComplete((none, error) -> logPushFailure(to, error));
+                }
             }
-        } else if (effect instanceof Effect.CloseStream close) {
-            open.remove(close.stream());
-        } else if (effect instanceof Effect.ResolveSeeds resolve) {
-            findSeeds(resolve.seeds());
-        } else if (effect instanceof Effect.PersistIncarnation persist) {
-            persistIncarnation(persist.incarnation());
-        } else if (effect instanceof Effect.PersistClusterId persist) {
-            disk.execute(() -> {
-                store.saveClusterId(persist.id());
-                clusterId = Optional.of(persist.id());
-            });
-        } else if (effect instanceof Effect.PersistPeers persist) {
-            disk.execute(() -> store.savePeers(persist.peers()));
-        } else if (effect instanceof Effect.Joined alone) {
-            joined(alone.alone());
-            return true;
-        } else if (effect instanceof Effect.JoinFailed failed) {
-            joined.completeExceptionally(new Unauthorized(failed.reason()));
-        } else if (effect instanceof Effect.TakenForDead) {
-            listener.takenForDead();
-        } else if (effect instanceof Effect.LeaveSpread) {
-            left.complete(null);
-        } else if (effect instanceof Effect.IdentityTaken taken) {
-            holder = taken.holder();
-            if (taken.steppedDown()) {
-                evicted = true;
-                listener.evicted(taken.holder());
+            case Effect.CloseStream close -> open.remove(close.stream());
+            case Effect.ResolveSeeds resolve -> findSeeds(resolve.seeds());
+            case Effect.PersistIncarnation persist -> persistIncarnation(persist.incarnation());
+            case Effect.PersistClusterId persist -> {
+                disk.execute(() -> {
+                    store.saveClusterId(persist.id());
+                    clusterId = Optional.of(persist.id());
+                });
+            }
+            case Effect.PersistPeers persist -> disk.execute(() -> store.savePeers(persist.peers()));
+            case Effect.Joined alone -> {
+                joined(alone.alone());
+                return true;
+            }
+            case Effect.JoinFailed failed -> joined.completeExceptionally(new Unauthorized(failed.reason()));
+            case Effect.TakenForDead _ -> listener.takenForDead();
+            case Effect.LeaveSpread _ -> left.complete(null);
+            case Effect.IdentityTaken taken -> {
+                holder = taken.holder();
+                if (taken.steppedDown()) {
+                    evicted = true;
+                    listener.evicted(taken.holder());
+                }
+            }
+            case Effect.Send send ->
+                addresses
+                        .of(send.to(), ticker.getAsLong())
+                        .ifPresent(to -> port.send(to, cipher.seal(send.datagram())));
+            case Effect.Reply reply -> {
+                if (response != null) {
+                    response.complete(reply.message());
+                }
+            }
+            case Effect.Changed _, Effect.Forgotten _ -> {
+                return true;
             }
         }
         return false;

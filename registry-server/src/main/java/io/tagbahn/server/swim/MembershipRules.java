@@ -90,18 +90,20 @@ final class MembershipRules {
                 verification.verifyWith(sender);
             }
             refute(claim.incarnation(), from);
-        } else if (claim instanceof Claim.Alive alive) {
-            Optional<HostPort> subject = sender.equals(alive.subject()) ? Optional.of(from) : Optional.empty();
-            alive(alive, subject, nowNanos);
-        } else if (claim instanceof Claim.Suspect suspect) {
-            accused(suspect, false, nowNanos);
-        } else if (claim instanceof Claim.Dead dead) {
-            accused(
-                    new Claim.Suspect(dead.subject(), dead.incarnation(), dead.accuser(), Evidence.SILENT),
-                    true,
-                    nowNanos);
-        } else if (claim instanceof Claim.Left left) {
-            left(left, nowNanos);
+            return;
+        }
+        switch (claim) {
+            case Claim.Alive alive -> {
+                Optional<HostPort> subject = sender.equals(alive.subject()) ? Optional.of(from) : Optional.empty();
+                alive(alive, subject, nowNanos);
+            }
+            case Claim.Suspect suspect -> accused(suspect, false, nowNanos);
+            case Claim.Dead dead ->
+                accused(
+                        new Claim.Suspect(dead.subject(), dead.incarnation(), dead.accuser(), Evidence.SILENT),
+                        true,
+                        nowNanos);
+            case Claim.Left left -> left(left, nowNanos);
         }
     }
 

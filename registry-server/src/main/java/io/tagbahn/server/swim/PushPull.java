@@ -132,27 +132,38 @@ final class PushPull {
 
     /** Handles a message on a stream that another member opened. */
     void accept(HostPort from, StreamMessage message, long nowNanos) {
-        if (message instanceof StreamMessage.Request request) {
-            request(request, nowNanos);
-        } else if (message instanceof StreamMessage.Push push) {
-            String sender = push.self().subject();
-            if (!sender.equals(self.id())) {
-                rules.alive(push.self(), Optional.empty(), nowNanos);
-                rules.merge(push.entries(), sender, from, nowNanos);
-                joiner.onContact(push.self().node().gossip(), push.joining());
-                table.get(sender)
-                        .filter(entry -> entry.state == MemberState.DEAD)
-                        .ifPresent(entry -> pending.exchange(entry.address()));
+        switch (message) {
+            case StreamMessage.Request request -> request(request, nowNanos);
+            case StreamMessage.Push push -> {
+                String sender = push.self().subject();
+                if (!sender.equals(self.id())) {
+                    rules.alive(push.self(), Optional.empty(), nowNanos);
+                    rules.merge(push.entries(), sender, from, nowNanos);
+                    joiner.onContact(push.self().node().gossip(), push.joining());
+                    table.get(sender)
+                            .filter(entry -> entry.state == MemberState.DEAD)
+                            .ifPresent(entry -> pending.exchange(entry.address()));
+                }
             }
-        } else if (message instanceof StreamMessage.StreamPing ping
-                && ping.target().equals(self.id())) {
-            outbox.reply(new StreamMessage.StreamAck(config.cluster(), self.id()));
-        } else if (message instanceof StreamMessage.DeathQuery query) {
-            long declaredDeadUpTo = table.get(query.sender())
-                    .map(entry -> entry.declaredDeadUpTo)
-                    .orElse(-1L);
-            outbox.reply(new StreamMessage.DeathReply(
-                    config.cluster(), declaredDeadUpTo < 0 ? OptionalLong.empty() : OptionalLong.of(declaredDeadUpTo)));
+            case StreamMessage.StreamPing ping -> {
+                if (ping.target().equals(self.id())) {
+                    outbox.reply(new StreamMessage.StreamAck(config.cluster(), self.id()));
+                }
+            }
+            case StreamMessage.DeathQuery query -> {
+                long declaredDeadUpTo = table.get(query.sender())
+                        .map(entry -> entry.declaredDeadUpTo)
+                        .orElse(-1L);
+                outbox.reply(new StreamMessage.DeathReply(
+                        config.cluster(),
+                        declaredDeadUpTo < 0 ? OptionalLong.empty() : OptionalLong.of(declaredDeadUpTo)));
+            }
+            case StreamMessage.Same _,
+                    StreamMessage.FullState _,
+                    StreamMessage.Taken _,
+                    StreamMessage.OtherCluster _,
+                    StreamMessage.StreamAck _,
+                    StreamMessage.DeathReply _ -> {} // A reply cannot open a stream.
         }
     }
 
@@ -225,26 +236,42 @@ final class PushPull {
         if (exchange == null) {
             return false;
         }
-        if (reply instanceof StreamMessage.FullState fullState
-                && !fullState.self().subject().equals(self.id())) {
-            String sender = fullState.self().subject();
-            rules.alive(fullState.self(), Optional.empty(), nowNanos);
-            rules.mergeReply(fullState.entries(), sender, exchange.to(), nowNanos);
-            joiner.onContact(exchange.to(), fullState.joining());
-            List<StateEntry> lacking = lacking(fullState);
-            if (!lacking.isEmpty()) {
-                outbox.push(stream, new StreamMessage.Push(config.cluster(), self.claim(), self.joining(), lacking));
-                return true;
+        switch (reply) {
+            case StreamMessage.FullState fullState -> {
+                if (!fullState.self().subject().equals(self.id())) {
+                    String sender = fullState.self().subject();
+                    rules.alive(fullState.self(), Optional.empty(), nowNanos);
+                    rules.mergeReply(fullState.entries(), sender, exchange.to(), nowNanos);
+                    joiner.onContact(exchange.to(), fullState.joining());
+                    List<StateEntry> lacking = lacking(fullState);
+                    if (!lacking.isEmpty()) {
+                        outbox.push(
+                                stream,
+                                new StreamMessage.Push(config.cluster(), self.claim(), self.joining(), lacking));
+                        return true;
+                    }
+                }
             }
-        } else if (reply instanceof StreamMessage.Same same
-                && !same.self().subject().equals(self.id())) {
-            rules.alive(same.self(), Optional.empty(), nowNanos);
-            joiner.onContact(exchange.to(), same.joining());
-        } else if (reply instanceof StreamMessage.Taken taken
-                && taken.holder().subject().equals(self.id())) {
-            taken(taken, exchange);
-        } else if (reply instanceof StreamMessage.OtherCluster) {
-            pending.exchange(exchange.to()); // This node has adopted the replier's cluster id by now.
+            case StreamMessage.Same same -> {
+                if (!same.self().subject().equals(self.id())) {
+                    rules.alive(same.self(), Optional.empty(), nowNanos);
+                    joiner.onContact(exchange.to(), same.joining());
+                }
+            }
+            case StreamMessage.Taken taken -> {
+                if (taken.holder().subject().equals(self.id())) {
+                    taken(taken, exchange);
+                }
+            }
+            case StreamMessage.OtherCluster _ -> {
+                pending.exchange(exchange.to()); // This node has adopted the replier's cluster id by now.
+            }
+            case StreamMessage.Request _,
+                    StreamMessage.Push _,
+                    StreamMessage.StreamPing _,
+                    StreamMessage.StreamAck _,
+                    StreamMessage.DeathQuery _,
+                    StreamMessage.DeathReply _ -> {} // These are no replies to a request for state.
         }
         outbox.add(new Effect.CloseStream(stream));
         return true;

@@ -162,18 +162,20 @@ public final class SwimMachine {
             syncWithSender(sender, from);
         }
         for (Message message : packet.messages()) {
-            if (message instanceof Message.Ping ping) {
-                ping(ping, sender, from);
-            } else if (message instanceof Message.PingReq request) {
-                // Relay only to known member addresses, so that a request cannot direct pings at arbitrary hosts.
-                table.get(request.target())
-                        .filter(MemberEntry::live)
-                        .ifPresent(target -> relays.ping(from, request.seq(), target, nowNanos));
-            } else if (message instanceof Message.Ack ack) {
-                detector.acked(ack.seq(), ack.target());
-                relays.acked(ack.seq(), ack.target());
-            } else if (message instanceof Message.Nack nack) {
-                detector.nacked(nack.seq());
+            switch (message) {
+                case Message.Ping ping -> ping(ping, sender, from);
+                case Message.PingReq request -> {
+                    // Relay only to known member addresses, so that a request cannot direct pings at arbitrary hosts.
+                    table.get(request.target())
+                            .filter(MemberEntry::live)
+                            .ifPresent(target -> relays.ping(from, request.seq(), target, nowNanos));
+                }
+                case Message.Ack ack -> {
+                    detector.acked(ack.seq(), ack.target());
+                    relays.acked(ack.seq(), ack.target());
+                }
+                case Message.Nack nack -> detector.nacked(nack.seq());
+                case Claim _ -> {} // already applied
             }
         }
     }

@@ -37,35 +37,36 @@ record WatchQueries(Cluster cluster, ClusterInference inference, OntologyReplica
 
     /** Isolation can last, so it marks an empty result instead of withholding it. A reader would keep its last instance otherwise. */
     private CompletionStage<WatchAnswer> runOnce(WatchTarget target, Set<String> followed, long deadlineNanos) {
-        if (target instanceof WatchTarget.Entries exact) {
-            return Fallback.entries(
-                            target.visibility(),
-                            LookupResult::isEmpty,
-                            visibility -> cluster.find(
-                                            StoreKeys.keys(visibility.namespace(), exact.entries()),
-                                            followed,
-                                            deadlineNanos)
-                                    .thenApply(found -> visibility
-                                            .visible(exact.entries(), found)
-                                            .where(exact.where())))
-                    .thenApply(found -> WatchAnswer.of(found.marked(cluster.isolation())));
-        }
-
-        if (target instanceof WatchTarget.Semantic semantic) {
-            return Fallback.matches(
-                            target.visibility(),
-                            visibility -> inference.match(
-                                    semantic.query(), semantic.selector(), semantic.since(), visibility, deadlineNanos))
-                    .thenApply(
-                            found -> ReadGap.refuseIfEmpty(found, found.found().isEmpty(), found.diagnostics()))
-                    .thenApply(found -> WatchAnswer.of(found.marked(cluster.isolation())));
-        }
-        if (target instanceof WatchTarget.Query query) {
-            return Fallback.query(
-                            target.visibility(),
-                            visibility -> inference.query(query.query(), query.since(), visibility, deadlineNanos))
-                    .thenApply(found -> WatchAnswer.of(query.query(), found.marked(cluster.isolation())));
-        }
-        throw new IllegalArgumentException("unknown watch target: " + target);
+        return switch (target) {
+            case WatchTarget.Entries exact ->
+                Fallback.entries(
+                                target.visibility(),
+                                LookupResult::isEmpty,
+                                visibility -> cluster.find(
+                                                StoreKeys.keys(visibility.namespace(), exact.entries()),
+                                                followed,
+                                                deadlineNanos)
+                                        .thenApply(found -> visibility
+                                                .visible(exact.entries(), found)
+                                                .where(exact.where())))
+                        .thenApply(found -> WatchAnswer.of(found.marked(cluster.isolation())));
+            case WatchTarget.Semantic semantic ->
+                Fallback.matches(
+                                target.visibility(),
+                                visibility -> inference.match(
+                                        semantic.query(),
+                                        semantic.selector(),
+                                        semantic.since(),
+                                        visibility,
+                                        deadlineNanos))
+                        .thenApply(found ->
+                                ReadGap.refuseIfEmpty(found, found.found().isEmpty(), found.diagnostics()))
+                        .thenApply(found -> WatchAnswer.of(found.marked(cluster.isolation())));
+            case WatchTarget.Query query ->
+                Fallback.query(
+                                target.visibility(),
+                                visibility -> inference.query(query.query(), query.since(), visibility, deadlineNanos))
+                        .thenApply(found -> WatchAnswer.of(query.query(), found.marked(cluster.isolation())));
+        };
     }
 }

@@ -151,28 +151,32 @@ final class Connection extends SimpleChannelInboundHandler<Frame> {
             return;
         }
         readProgressNanos = connections.nowNanos();
-        if (frame instanceof Frame.Init init) {
-            onInit(init);
-        } else if (frame instanceof Frame.Failure failure) {
-            onFailure(failure);
-        } else if (!identified) {
+        if (!identified && !(frame instanceof Frame.Init || frame instanceof Frame.Failure)) {
             throw new ProtocolViolation("expected an init frame");
-        } else if (frame instanceof Frame.CallRequest request) {
-            onRequest(request);
-        } else if (frame instanceof Frame.Continuation part && !part.response()) {
-            onRequestContinued(part);
-        } else if (frame instanceof Frame.Part part) {
-            Attempt attempt = outgoing.get(part.id());
-            if (attempt != null) { // otherwise the response is late
-                attempt.onResponse(part);
+        }
+        switch (frame) {
+            case Frame.Init init -> onInit(init);
+            case Frame.Failure failure -> onFailure(failure);
+            case Frame.CallRequest request -> onRequest(request);
+            case Frame.Continuation part when !part.response() -> onRequestContinued(part);
+            case Frame.Part part -> {
+                Attempt attempt = outgoing.get(part.id());
+                if (attempt != null) { // otherwise the response is late
+                    attempt.onResponse(part);
+                }
             }
-        } else if (frame instanceof Frame.Ping ping && !ping.response()) {
-            write(new Frame.Ping(ping.id(), true));
-        } else if (frame instanceof Frame.Cancel) {
-            IncomingCall call = incoming.get(frame.id());
-            if (call != null) {
-                call.fail(ErrorCode.CANCELLED, "the caller cancelled the call");
+            case Frame.Ping ping -> {
+                if (!ping.response()) {
+                    write(new Frame.Ping(ping.id(), true));
+                }
             }
+            case Frame.Cancel cancel -> {
+                IncomingCall call = incoming.get(cancel.id());
+                if (call != null) {
+                    call.fail(ErrorCode.CANCELLED, "the caller cancelled the call");
+                }
+            }
+            case Frame.Claim _ -> {} // The router takes no part in backup requests.
         }
     }
 

@@ -3,6 +3,8 @@ package io.tagbahn.client.internal.calls;
 
 import io.tagbahn.client.calls.CallCounters;
 import io.tagbahn.client.calls.CallEvent;
+import io.tagbahn.client.calls.CallFailed;
+import io.tagbahn.client.calls.CallFailure;
 import io.tagbahn.client.calls.CallListener;
 import io.tagbahn.client.calls.CallOutcomeUnknown;
 import io.tagbahn.client.calls.CallRejected;
@@ -143,26 +145,23 @@ final class CallerCounters {
         if (error == null) {
             return Count.ANSWERED;
         }
-        if (error instanceof CallRejected rejected) {
-            return switch (rejected.reason()) {
-                case BULKHEAD -> Count.BULKHEAD_FULL;
-                case BREAKER -> Count.BREAKERS_OPEN;
-                case THROTTLE -> Count.THROTTLED;
-                case CLOSED -> Count.FAILED;
-            };
+        if (!(error instanceof CallFailure failure)) {
+            return Count.FAILED;
         }
-        if (error instanceof CallOutcomeUnknown) {
-            return Count.OUTCOME_UNKNOWN;
-        }
-        if (error instanceof NotSent) {
-            return Count.NOT_SENT;
-        }
-        if (error instanceof HostRejected) {
-            return Count.HOST_REJECTED;
-        }
-        if (error instanceof NoHosts) {
-            return Count.NO_HOSTS;
-        }
-        return error instanceof DeadlineExceeded ? Count.DEADLINE_EXCEEDED : Count.FAILED;
+        return switch (failure) {
+            case CallRejected rejected ->
+                switch (rejected.reason()) {
+                    case BULKHEAD -> Count.BULKHEAD_FULL;
+                    case BREAKER -> Count.BREAKERS_OPEN;
+                    case THROTTLE -> Count.THROTTLED;
+                    case CLOSED -> Count.FAILED;
+                };
+            case CallOutcomeUnknown _ -> Count.OUTCOME_UNKNOWN;
+            case NotSent _ -> Count.NOT_SENT;
+            case HostRejected _ -> Count.HOST_REJECTED;
+            case NoHosts _ -> Count.NO_HOSTS;
+            case DeadlineExceeded _ -> Count.DEADLINE_EXCEEDED;
+            case CallFailed _ -> Count.FAILED;
+        };
     }
 }

@@ -145,19 +145,28 @@ public final class RegistryFeed implements HostFeed, FeedStatus {
         sink = receiver;
         if (source.isPresent()) {
             watch = inferred(source.get());
-        } else if (target instanceof CallTarget.Named named) {
-            filter = new ServiceFilter(registry, named.name(), this::listed);
-            watch = tags(List.of(named.name().toString()), filter::listed);
-        } else if (target instanceof CallTarget.Tagged tagged) {
-            watch = tags(tagged.tags(), (peers, complete) -> listed(instancesOf(peers), complete));
-        } else if (target instanceof CallTarget.Meant meant) {
-            var listener = listener(
-                    this::answered,
-                    () -> registry.lookupAsync(new LookupQuery.Semantic(meant.query(), Optional.empty())));
-            watch = registry.rawWatches().feeding(retention).watch(meant.query(), Optional.empty(), listener);
-        } else if (target instanceof CallTarget.Queried queried) {
-            var listener = listener(this::ranked, () -> registry.lookupAsync(new LookupQuery.Ranked(queried.query())));
-            watch = registry.rawWatches().feeding(retention).watch(queried.query(), listener);
+            return;
+        }
+        switch (target) {
+            case CallTarget.Named named -> {
+                filter = new ServiceFilter(registry, named.name(), this::listed);
+                watch = tags(List.of(named.name().toString()), filter::listed);
+            }
+            case CallTarget.Tagged tagged ->
+                watch = tags(tagged.tags(), (peers, complete) -> listed(instancesOf(peers), complete));
+            case CallTarget.Meant meant -> {
+                var listener = listener(
+                        this::answered,
+                        () -> registry.lookupAsync(new LookupQuery.Semantic(meant.query(), Optional.empty())));
+                watch = registry.rawWatches().feeding(retention).watch(meant.query(), Optional.empty(), listener);
+            }
+            case CallTarget.Queried queried -> {
+                var listener =
+                        listener(this::ranked, () -> registry.lookupAsync(new LookupQuery.Ranked(queried.query())));
+                watch = registry.rawWatches().feeding(retention).watch(queried.query(), listener);
+            }
+            case CallTarget.Selected _, CallTarget.Namespaced _ ->
+                throw new IllegalStateException("the registry cannot watch " + target);
         }
     }
 

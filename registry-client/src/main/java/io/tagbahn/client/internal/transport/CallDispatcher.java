@@ -8,12 +8,17 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Backoff;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.InvalidServiceName;
+import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
+import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Unreachable;
 import java.time.Duration;
@@ -358,37 +363,46 @@ final class CallDispatcher {
             unanswered = error instanceof OutcomeUnknown
                     ? Optional.of(new Unanswered(pick.known(), error))
                     : unanswered.filter(earlier -> !earlier.node().equals(pick.known()));
-            if (error instanceof Overloaded overloaded) {
-                onOverloaded(pick, overloaded);
-            } else if (error instanceof OutcomeUnknown) {
-                outcomeUnknown = true;
-                if (error.getCause() instanceof LocalLimit) {
-                    pick.released();
-                } else {
-                    pick.timedOut();
+            switch (error) {
+                case Overloaded overloaded -> onOverloaded(pick, overloaded);
+                case OutcomeUnknown _ -> {
+                    outcomeUnknown = true;
+                    if (error.getCause() instanceof LocalLimit) {
+                        pick.released();
+                    } else {
+                        pick.timedOut();
+                    }
+                    retry(error, Optional.empty());
                 }
-                retry(error, Optional.empty());
-            } else if (error instanceof Unreachable) {
-                if (refusal.isEmpty() && Failures.isFailedHandshake(error)) {
-                    refusal = Optional.of(error);
+                case Unreachable _ -> {
+                    if (refusal.isEmpty() && Failures.isFailedHandshake(error)) {
+                        refusal = Optional.of(error);
+                    }
+                    pick.unavailable();
+                    retry(error, Optional.empty());
                 }
-                pick.unavailable();
-                retry(error, Optional.empty());
-            } else if (error instanceof NotReady notReady) {
-                refusal = Optional.of(notReady);
-                pick.unavailable();
-                retry(error, notReady.retryAfter());
-            } else if (error instanceof RegistryFault && tried.size() < nodes.size()) {
-                // An unreadable response leaves the outcome unknown, and another node may work.
-                outcomeUnknown = true;
-                pick.busy(BUSY_FOR);
-                retry(error, Optional.empty());
-            } else if (error instanceof Unauthorized
-                    && call.kind() == Kind.LONG_POLL
-                    && attemptsMade < config.attemptsMax()) {
-                onResponse(pick, () -> repeatIfTokenChanged(error));
-            } else {
-                onResponse(pick, () -> result.completeExceptionally(error));
+                case NotReady notReady -> {
+                    refusal = Optional.of(notReady);
+                    pick.unavailable();
+                    retry(error, notReady.retryAfter());
+                }
+                case RegistryFault _
+                when tried.size() < nodes.size() -> {
+                    // An unreadable response leaves the outcome unknown, and another node may work.
+                    outcomeUnknown = true;
+                    pick.busy(BUSY_FOR);
+                    retry(error, Optional.empty());
+                }
+                case Unauthorized _
+                when call.kind() == Kind.LONG_POLL && attemptsMade < config.attemptsMax() ->
+                    onResponse(pick, () -> repeatIfTokenChanged(error));
+                case RegistryFault _,
+                        Unauthorized _,
+                        InvalidArgument _,
+                        InvalidServiceName _,
+                        NoPeersAvailable _,
+                        NotFound _,
+                        StaleGeneration _ -> onResponse(pick, () -> result.completeExceptionally(error));
             }
         }
 

@@ -4,12 +4,16 @@ package io.tagbahn.client.internal.transport;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.InvalidServiceName;
+import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
+import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.text.Causes;
@@ -134,10 +138,14 @@ public final class Failures {
 
     /** Returns whether the registry could not serve a call, as opposed to refusing it. */
     public static boolean isOutage(RegistryException error) {
-        return error instanceof Unreachable
-                || error instanceof OutcomeUnknown
-                || error instanceof NotReady
-                || error instanceof Overloaded
-                || error instanceof RegistryFault;
+        return switch (error) {
+            case Unreachable _, OutcomeUnknown _, NotReady _, Overloaded _, RegistryFault _ -> true;
+            case InvalidArgument _,
+                    InvalidServiceName _,
+                    NoPeersAvailable _,
+                    NotFound _,
+                    StaleGeneration _,
+                    Unauthorized _ -> false;
+        };
     }
 }

@@ -517,28 +517,34 @@ public final class Ownership {
         }
 
         private void carryOut(OwnershipEffect effect) {
-            if (effect instanceof OwnershipEffect.UpdateStore update) {
-                updateStore(update.id(), update.view());
-            } else if (effect instanceof OwnershipEffect.MissedWrites missed) {
-                log.warn("{}; restarting state transfer", missed.reason());
-            } else if (effect instanceof OwnershipEffect.StartTransfer start) {
-                transfer = transfers.start(start, this::post, recovery::heard);
-            } else if (effect instanceof OwnershipEffect.CancelTransfer && transfer != null) {
-                transfer.cancel();
-            } else if (effect instanceof OwnershipEffect.Announce announce) {
-                if (announce.stage() == NodeStage.FILLED) {
-                    log.info("this node has the data it owns");
+            switch (effect) {
+                case OwnershipEffect.UpdateStore update -> updateStore(update.id(), update.view());
+                case OwnershipEffect.MissedWrites missed -> {
+                    log.warn("{}; restarting state transfer", missed.reason());
                 }
-                timer.execute(() -> membership.announce(announce.stage()));
-            } else if (effect instanceof OwnershipEffect.AnnouncePlan announce) {
-                logPlan(announce.plan());
-                timer.execute(() -> membership.announce(announce.plan()));
-            } else if (effect instanceof OwnershipEffect.PartitionHealed) {
-                partitionHealedListener.run();
-            } else if (effect instanceof OwnershipEffect.DataLost lost) {
-                log.warn(
-                        "too many nodes were lost at once; results are marked degraded for {} s",
-                        lost.degradedFor().toSeconds());
+                case OwnershipEffect.StartTransfer start ->
+                    transfer = transfers.start(start, this::post, recovery::heard);
+                case OwnershipEffect.CancelTransfer _ -> {
+                    if (transfer != null) {
+                        transfer.cancel();
+                    }
+                }
+                case OwnershipEffect.Announce announce -> {
+                    if (announce.stage() == NodeStage.FILLED) {
+                        log.info("this node has the data it owns");
+                    }
+                    timer.execute(() -> membership.announce(announce.stage()));
+                }
+                case OwnershipEffect.AnnouncePlan announce -> {
+                    logPlan(announce.plan());
+                    timer.execute(() -> membership.announce(announce.plan()));
+                }
+                case OwnershipEffect.PartitionHealed _ -> partitionHealedListener.run();
+                case OwnershipEffect.DataLost lost -> {
+                    log.warn(
+                            "too many nodes were lost at once; results are marked degraded for {} s",
+                            lost.degradedFor().toSeconds());
+                }
             }
         }
 

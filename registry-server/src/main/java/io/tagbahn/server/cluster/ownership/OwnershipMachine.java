@@ -182,41 +182,66 @@ final class OwnershipMachine {
     }
 
     private void handle(OwnershipEvent event, long nowNanos) {
-        if (event instanceof OwnershipEvent.MembersChanged changed) {
-            members = changed.members();
-            updateView(view.plan(), nowNanos);
-        } else if (event instanceof OwnershipEvent.Paused paused) {
-            resumingUntilNanos = nowNanos + BACKLOG.toNanos();
-            missedWrites(paused.reason(), Trust.CUT_OFF, nowNanos);
-        } else if (event instanceof OwnershipEvent.DeclaredDead) {
-            missedWrites("a member that could not reach this node declared it dead", Trust.CUT_OFF, nowNanos);
-        } else if (event instanceof OwnershipEvent.Rejoined) {
-            missedWrites("this node could not exchange writes with the others", Trust.CUT_OFF, nowNanos);
-            if (view.reachable().size() == 1) {
-                loseData(nowNanos); // the nodes that had those writes are gone
-            } else {
-                lacksData = true;
+        switch (event) {
+            case OwnershipEvent.MembersChanged changed -> {
+                members = changed.members();
+                updateView(view.plan(), nowNanos);
             }
-        } else if (event instanceof OwnershipEvent.Merged merged) {
-            returning.removeAll(merged.members());
-            updateView(view.plan(), nowNanos);
-        } else if (event instanceof OwnershipEvent.Departing) {
-            becomeIncomplete(nowNanos);
-            phase = new Phase.Departed();
-            coverage = Coverage.nothing(self);
-        } else if (event instanceof OwnershipEvent.FeaturesReady && startup == Startup.FEATURES_LOADING) {
-            startup = Startup.FEATURES_READY;
-        } else if (event instanceof OwnershipEvent.StoreUpdated updated && isUpdating(updated.id())) {
-            store = new Store.UpToDate();
-        } else if (event instanceof OwnershipEvent.StoreUpdateFailed failed && isUpdating(failed.id())) {
-            store = new Store.Outdated(nowNanos + config.settle().toNanos());
-        } else if (event instanceof OwnershipEvent.RingsAgreed agreed && isTransferring(agreed.id())) {
-            trust = trust == Trust.CUT_OFF ? Trust.UNCONFIRMED : trust;
-        } else if (event instanceof OwnershipEvent.TransferIncomplete incomplete && isTransferring(incomplete.id())) {
-            lacksData = true;
-            becomeIncomplete(nowNanos);
-        } else if (event instanceof OwnershipEvent.TransferFinished finished && isTransferring(finished.id())) {
-            finishTransfer(finished.sourceLostData(), nowNanos);
+            case OwnershipEvent.Paused paused -> {
+                resumingUntilNanos = nowNanos + BACKLOG.toNanos();
+                missedWrites(paused.reason(), Trust.CUT_OFF, nowNanos);
+            }
+            case OwnershipEvent.DeclaredDead _ ->
+                missedWrites("a member that could not reach this node declared it dead", Trust.CUT_OFF, nowNanos);
+            case OwnershipEvent.Rejoined _ -> {
+                missedWrites("this node could not exchange writes with the others", Trust.CUT_OFF, nowNanos);
+                if (view.reachable().size() == 1) {
+                    loseData(nowNanos); // the nodes that had those writes are gone
+                } else {
+                    lacksData = true;
+                }
+            }
+            case OwnershipEvent.Merged merged -> {
+                returning.removeAll(merged.members());
+                updateView(view.plan(), nowNanos);
+            }
+            case OwnershipEvent.Departing _ -> {
+                becomeIncomplete(nowNanos);
+                phase = new Phase.Departed();
+                coverage = Coverage.nothing(self);
+            }
+            case OwnershipEvent.FeaturesReady _ -> {
+                if (startup == Startup.FEATURES_LOADING) {
+                    startup = Startup.FEATURES_READY;
+                }
+            }
+            case OwnershipEvent.StoreUpdated updated -> {
+                if (isUpdating(updated.id())) {
+                    store = new Store.UpToDate();
+                }
+            }
+            case OwnershipEvent.StoreUpdateFailed failed -> {
+                if (isUpdating(failed.id())) {
+                    store = new Store.Outdated(nowNanos + config.settle().toNanos());
+                }
+            }
+            case OwnershipEvent.RingsAgreed agreed -> {
+                if (isTransferring(agreed.id())) {
+                    trust = trust == Trust.CUT_OFF ? Trust.UNCONFIRMED : trust;
+                }
+            }
+            case OwnershipEvent.TransferIncomplete incomplete -> {
+                if (isTransferring(incomplete.id())) {
+                    lacksData = true;
+                    becomeIncomplete(nowNanos);
+                }
+            }
+            case OwnershipEvent.TransferFinished finished -> {
+                if (isTransferring(finished.id())) {
+                    finishTransfer(finished.sourceLostData(), nowNanos);
+                }
+            }
+            case OwnershipEvent.Tick _ -> {} // Every step lets time pass.
         }
     }
 

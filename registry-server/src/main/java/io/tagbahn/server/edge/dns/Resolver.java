@@ -101,32 +101,20 @@ final class Resolver {
     /** @param bytesMax maximum response size, which bounds the number of instances selected */
     CompletionStage<Resolution> resolve(Question question, Origin origin, int bytesMax) {
         DnsRecordType type = question.type();
-        Target target = zone.locate(question.domainName());
-        if (target instanceof Target.Instances instances) {
-            return instances(instances, question, origin, bytesMax / RECORD_BYTES_MIN + 1);
-        }
-        if (target instanceof Target.NamespaceRoot root) {
+        return switch (zone.locate(question.domainName())) {
+            case Target.Instances instances -> instances(instances, question, origin, bytesMax / RECORD_BYTES_MIN + 1);
             // Any read tells whether a namespace that DNS may answer for exists.
-            return queries.concepts(defaults.withNamespace(root.namespace()))
-                    .handle((concepts, error) -> error == null ? Resolution.NO_DATA : failed(Futures.cause(error)));
-        }
-        return CompletableFuture.completedFuture(fixed(target, type));
-    }
-
-    private Resolution fixed(Target target, DnsRecordType type) {
-        if (target instanceof Target.Foreign) {
-            return Resolution.REFUSED;
-        }
-        if (target instanceof Target.Nonexistent) {
-            return Resolution.NO_SUCH_NAME;
-        }
-        if (target instanceof Target.Address named) {
-            return ofAddress(Optional.of(named.address()), type);
-        }
-        if (target instanceof Target.NameServer) {
-            return ofAddress(self.address(), type);
-        }
-        return target instanceof Target.Apex ? apex(type) : Resolution.NO_DATA;
+            case Target.NamespaceRoot root ->
+                queries.concepts(defaults.withNamespace(root.namespace()))
+                        .handle((concepts, error) -> error == null ? Resolution.NO_DATA : failed(Futures.cause(error)));
+            case Target.Foreign _ -> CompletableFuture.completedFuture(Resolution.REFUSED);
+            case Target.Nonexistent _ -> CompletableFuture.completedFuture(Resolution.NO_SUCH_NAME);
+            case Target.Address named ->
+                CompletableFuture.completedFuture(ofAddress(Optional.of(named.address()), type));
+            case Target.NameServer _ -> CompletableFuture.completedFuture(ofAddress(self.address(), type));
+            case Target.Apex _ -> CompletableFuture.completedFuture(apex(type));
+            case Target.Empty _ -> CompletableFuture.completedFuture(Resolution.NO_DATA);
+        };
     }
 
     private Resolution apex(DnsRecordType type) {

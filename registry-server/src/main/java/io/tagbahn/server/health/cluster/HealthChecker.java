@@ -228,14 +228,12 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
 
     private void execute(List<HealthEffect> effects) {
         for (HealthEffect effect : effects) {
-            if (effect instanceof HealthEffect.Probe probe) {
-                prober.probe(probe.instance()).thenAccept(probed -> found(probe, probed));
-            } else if (effect instanceof HealthEffect.Confirm ask) {
-                ask(ask);
-            } else if (effect instanceof HealthEffect.Declare declare) {
-                declare(declare);
-            } else if (effect instanceof HealthEffect.Explain explain) {
-                explain(explain);
+            switch (effect) {
+                case HealthEffect.Probe probe ->
+                    prober.probe(probe.instance()).thenAccept(probed -> found(probe, probed));
+                case HealthEffect.Confirm ask -> ask(ask);
+                case HealthEffect.Declare declare -> declare(declare);
+                case HealthEffect.Explain explain -> explain(explain);
             }
         }
     }

@@ -42,15 +42,14 @@ sealed interface Condition {
     /** Returns the conditions of a lookup in the order in which they are tested. The first selects the candidates. */
     static List<Condition> of(Lookup lookup, Selector selector, TermClosure closure) {
         List<Condition> conditions = new ArrayList<>();
-        if (lookup instanceof Lookup.ByName byName) {
-            conditions.add(new Named(byName.service()));
-        } else if (lookup instanceof Lookup.ByTags byTags) {
-            conditions.add(Required.of(
-                    byTags.tags().stream().map(ResolvedTerm::exactly).toList(), closure));
-        } else if (lookup instanceof Lookup.ByPattern byPattern) {
-            conditions.add(Required.of(List.of(ResolvedTerm.of(byPattern.query(), closure)), closure));
-        } else if (lookup instanceof Lookup.ByQuery byQuery) {
-            addQuery(byQuery.query(), closure, conditions);
+        switch (lookup) {
+            case Lookup.ByName byName -> conditions.add(new Named(byName.service()));
+            case Lookup.ByTags byTags ->
+                conditions.add(Required.of(
+                        byTags.tags().stream().map(ResolvedTerm::exactly).toList(), closure));
+            case Lookup.ByPattern byPattern ->
+                conditions.add(Required.of(List.of(ResolvedTerm.of(byPattern.query(), closure)), closure));
+            case Lookup.ByQuery byQuery -> addQuery(byQuery.query(), closure, conditions);
         }
         selector.tags().forEach(tag -> conditions.add(Required.of(List.of(ResolvedTerm.exactly(tag)), closure)));
         addFilters(selector.where(), closure, conditions);

@@ -21,7 +21,7 @@ public final class FrameWriter {
     public static void write(Frame frame, ByteBuf out) {
         int start = out.writerIndex();
         out.writeInt(0).writeInt(frame.id()).writeLong(0);
-        int type = frame instanceof Frame.Part part ? writePart(part, out) : writeControl(frame, out);
+        int type = writeBody(frame, out);
         int size = out.writerIndex() - start;
         if (size > Frame.BYTES_MAX) {
             throw new IllegalArgumentException("frame size " + size + " > " + Frame.BYTES_MAX);
@@ -76,30 +76,33 @@ public final class FrameWriter {
     }
 
     /** Writes the body and returns the frame type. */
-    private static int writeControl(Frame frame, ByteBuf out) {
-        if (frame instanceof Frame.Init init) {
-            out.writeShort(FrameType.VERSION).writeShort(init.headers().size());
-            init.headers().forEach((key, value) -> {
-                write(key, out);
-                write(value, out);
-            });
-            return init.response() ? FrameType.INIT_RESPONSE : FrameType.INIT_REQUEST;
-        }
-        if (frame instanceof Frame.Failure failure) {
-            write(failure.tracing(), out.writeByte(failure.code().code));
-            write(failure.message(), out);
-            return FrameType.ERROR;
-        }
-        if (frame instanceof Frame.Cancel cancel) {
-            write(cancel.tracing(), out.writeInt((int) cancel.ttlMillis()));
-            write(cancel.reason(), out);
-            return FrameType.CANCEL;
-        }
-        if (frame instanceof Frame.Claim claim) {
-            write(claim.tracing(), out.writeInt((int) claim.ttlMillis()));
-            return FrameType.CLAIM;
-        }
-        return ((Frame.Ping) frame).response() ? FrameType.PING_RESPONSE : FrameType.PING_REQUEST;
+    private static int writeBody(Frame frame, ByteBuf out) {
+        return switch (frame) {
+            case Frame.Part part -> writePart(part, out);
+            case Frame.Init init -> {
+                out.writeShort(FrameType.VERSION).writeShort(init.headers().size());
+                init.headers().forEach((key, value) -> {
+                    write(key, out);
+                    write(value, out);
+                });
+                yield init.response() ? FrameType.INIT_RESPONSE : FrameType.INIT_REQUEST;
+            }
+            case Frame.Failure failure -> {
+                write(failure.tracing(), out.writeByte(failure.code().code));
+                write(failure.message(), out);
+                yield FrameType.ERROR;
+            }
+            case Frame.Cancel cancel -> {
+                write(cancel.tracing(), out.writeInt((int) cancel.ttlMillis()));
+                write(cancel.reason(), out);
+                yield FrameType.CANCEL;
+            }
+            case Frame.Claim claim -> {
+                write(claim.tracing(), out.writeInt((int) claim.ttlMillis()));
+                yield FrameType.CLAIM;
+            }
+            case Frame.Ping ping -> ping.response() ? FrameType.PING_RESPONSE : FrameType.PING_REQUEST;
+        };
     }
 
     private static void write(Tracing tracing, ByteBuf out) {
