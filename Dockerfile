@@ -15,7 +15,7 @@
 ARG BUILD_IMAGE=eclipse-temurin:25-jdk
 # The base image needs glibc, a POSIX shell and the core utilities. The health checks of docker-compose.yml and of
 # planned stacks need bash and grep.
-ARG BASE_IMAGE=debian:bookworm-slim
+ARG BASE_IMAGE=debian:trixie-slim
 
 FROM ${BUILD_IMAGE} AS build
 # Extra Maven arguments. A build image with a populated repository needs neither a network nor --offline.

@@ -66,7 +66,7 @@ services:
       context: .
       args:
         BUILD_IMAGE: ${BUILD_IMAGE:-eclipse-temurin:25-jdk}
-        BASE_IMAGE: ${BASE_IMAGE:-debian:bookworm-slim}
+        BASE_IMAGE: ${BASE_IMAGE:-debian:trixie-slim}
         TAGBAHN_MAVEN_ARGS: ${TAGBAHN_MAVEN_ARGS:-}
         TAGBAHN_COMMIT: ${TAGBAHN_COMMIT:-}
     hostname: node-1
@@ -148,7 +148,7 @@ services:
   # A stand-in for your services: three web servers that know nothing about Tagbahn.
   backend:
     <<: *service
-    image: busybox:1.37
+    image: busybox:1.38
     pull_policy: missing
     user: nobody
     init: true

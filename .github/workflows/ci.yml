@@ -19,6 +19,7 @@ defaults:
   run:
     shell: bash
 
+# The runners stay on Ubuntu 24.04 until actionlint, which checks this file, knows a later one.
 jobs:
   list:
     runs-on: ubuntu-24.04
@@ -26,7 +27,7 @@ jobs:
     outputs:
       stages: ${{ steps.list.outputs.stages }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - id: list
@@ -42,6 +43,7 @@ jobs:
     # The stages install Debian's packages as root, and some tests create network namespaces.
     # The stages that start container engines also create control groups, and need a /tmp that is not an overlay.
     container:
+      # Debian 13 has no python3-consul2, and moves the Docker client out of the package that tests/docker unpacks.
       image: node:26-bookworm
       options: >-
         --init --privileged
@@ -54,18 +56,18 @@ jobs:
       LANG: C.UTF-8
       STAGE: ${{ matrix.stage }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           # A test upgrades the packages of the last release.
           fetch-depth: 0
           persist-credentials: false
       - name: Let Git use the checkout, which belongs to another user
         run: git config --global --add safe.directory '*'
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: .ci/run "$STAGE"
@@ -75,7 +77,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: .ci/check-image docker

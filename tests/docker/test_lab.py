@@ -12,7 +12,7 @@ from pathlib import Path
 LAB = Path(__file__).with_name("lab")
 # Starts a container and a stray process, prints the lab's directory and its PID namespace, and then runs its argument.
 SCRIPT = """
-docker run --detach --memory 64m busybox:1.37 sleep 3600 >/dev/null
+docker run --detach --memory 64m busybox:1.38 sleep 3600 >/dev/null
 setsid --fork sleep 3600
 echo "$LAB $(readlink /proc/self/ns/pid)"
 eval "$0"

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # A stand-in for each service of examples/topology.yaml.
-FROM busybox:1.37
+FROM busybox:1.38
 ARG NAME
 ARG PORT
 ARG START_SECONDS
