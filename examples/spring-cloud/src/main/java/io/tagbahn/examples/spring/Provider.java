@@ -3,10 +3,9 @@ package io.tagbahn.examples.spring;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.web.context.WebServerApplicationContext;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
@@ -20,17 +19,15 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 public class Provider {
 
-    private final ApplicationContext context;
+    private final Environment environment;
 
-    Provider(ApplicationContext context) {
-        this.context = context;
+    Provider(Environment environment) {
+        this.environment = environment;
     }
 
     @GetMapping("/books/{title}")
     String book(@PathVariable("title") String title) {
-        int port = context instanceof WebServerApplicationContext web
-                ? web.getWebServer().getPort()
-                : 0;
+        int port = environment.getRequiredProperty("local.server.port", Integer.class);
         return title + " is sold at port " + port;
     }
 
