@@ -7,7 +7,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import org.apache.jena.riot.Lang;
 
-/** SECURITY.md calls some advisories unreachable because Tagbahn does not use these parts of its libraries. */
+/** These parts of the libraries have had advisories. Tagbahn does not use them, and SECURITY.md relies on that. */
 final class AdvisoryRules {
 
     @ArchTest

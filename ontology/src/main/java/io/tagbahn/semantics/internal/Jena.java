@@ -16,7 +16,7 @@ import org.apache.jena.sys.JenaSystem;
 /** Initializes Apache Jena on first use, which takes most of a second. This class itself loads without Jena. */
 public final class Jena {
 
-    private static final String SUPPORTED = "Apache Jena 5.4 to 6.4";
+    private static final String SUPPORTED = "Apache Jena 6.0 to 6.4";
 
     /** Why Jena cannot be used, if that shows without initializing it. */
     private static final Optional<Throwable> DEFECT = probe();
@@ -63,12 +63,12 @@ public final class Jena {
         Offline.ensure();
     }
 
-    /** Looks for a class of jena-arq and a method that jena-core 5.4 added, because version numbers do not survive repackaging. */
+    /** Looks for a class of jena-arq and a method that it has had since 6.0, because version numbers do not survive repackaging. */
     private static Optional<Throwable> probe() {
         ClassLoader loader = Jena.class.getClassLoader();
         try {
-            Class.forName("org.apache.jena.riot.RIOT", false, loader);
-            Class.forName("org.apache.jena.graph.Node", false, loader).getMethod("isTripleTerm");
+            Class.forName("org.apache.jena.sparql.function.FunctionRegistry", false, loader)
+                    .getMethod("getFunctionFactory", String.class);
             return Optional.empty();
         } catch (ReflectiveOperationException | LinkageError e) {
             return Optional.of(e);

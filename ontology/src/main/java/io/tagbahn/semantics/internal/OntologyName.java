@@ -4,6 +4,7 @@ package io.tagbahn.semantics.internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.internal.syntax.BaseIri;
 import io.tagbahn.semantics.internal.syntax.RdfTerms;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +17,6 @@ import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.irix.IRIException;
-import org.apache.jena.irix.IRIx;
 import org.apache.jena.vocabulary.OWL;
 
 /**
@@ -66,7 +66,7 @@ public record OntologyName(Iri iri, boolean isDeclared) {
             throw new InvalidArgument("iri", "has only relative IRIs for itself and its terms, and no base");
         }
         try {
-            IRIx.create(iri);
+            BaseIri.of(iri);
         } catch (IRIException e) {
             throw new InvalidArgument("iri", "is named <" + iri + ">, which is not valid as a base IRI");
         }

@@ -13,6 +13,7 @@ import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.SourceFormat;
 import io.tagbahn.semantics.TaxonomySource;
 import io.tagbahn.semantics.internal.syntax.BadDocument;
+import io.tagbahn.semantics.internal.syntax.BaseIri;
 import io.tagbahn.semantics.internal.syntax.DocumentText;
 import io.tagbahn.semantics.internal.syntax.IriLimits;
 import io.tagbahn.semantics.internal.syntax.IriMask;
@@ -23,6 +24,7 @@ import io.tagbahn.semantics.internal.syntax.ParseMeter;
 import io.tagbahn.semantics.internal.syntax.ParserMessages;
 import io.tagbahn.semantics.internal.syntax.RdfTerms;
 import io.tagbahn.semantics.internal.syntax.SchemaOrgContext;
+import io.tagbahn.semantics.internal.syntax.StoredXml;
 import io.tagbahn.semantics.internal.syntax.Strictness;
 import io.tagbahn.semantics.internal.syntax.TripleTable;
 import io.tagbahn.semantics.internal.syntax.TurtlePrecheck;
@@ -44,8 +46,10 @@ import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
+import org.apache.jena.irix.IRIxResolver;
 import org.apache.jena.riot.Lang;
 import org.apache.jena.riot.RDFParser;
+import org.apache.jena.riot.RDFParserBuilder;
 import org.apache.jena.riot.lang.LangJSONLD11;
 import org.apache.jena.riot.system.ErrorHandler;
 import org.apache.jena.riot.system.StreamRDFBase;
@@ -208,26 +212,42 @@ final class RdfDocument {
     }
 
     private RdfDocument parse(Iri base, String source) {
-        MeteredText metered = new MeteredText(source, lang(format), meter);
         try {
-            RDFParser.create()
-                    .source(metered)
+            BaseIri baseIri = BaseIri.of(base.value());
+            RDFParserBuilder parser = RDFParser.create()
                     .forceLang(lang(format))
-                    .base(base.value())
-                    .resolveURIs(true)
                     .checking(true)
                     .factory(terms)
-                    .errorHandler(new Errors(source))
-                    // The options cache loaded contexts, so each document gets new ones.
-                    .set(LangJSONLD11.JSONLD_OPTIONS, jsonLdOptions())
-                    .build()
-                    .parse(new Sink(metered));
+                    .errorHandler(new Errors(source));
+            if (format != SourceFormat.N_TRIPLES && format != SourceFormat.N_QUADS && format != SourceFormat.RDF_JSON) {
+                parser.resolver(
+                        IRIxResolver.create(baseIri).allowRelative(false).build());
+            }
+            if (format == SourceFormat.JSON_LD) {
+                // The options cache loaded contexts, so each document gets new ones.
+                JsonLdOptions options = jsonLdOptions();
+                options.setBase(URI.create(baseIri.str()));
+                parser.set(LangJSONLD11.JSONLD_OPTIONS, options);
+            }
+            String input = format == SourceFormat.RDF_XML ? prepareXml(source, baseIri, parser) : source;
+            MeteredText metered = new MeteredText(input, lang(format), meter);
+            parser.source(metered).parse(new Sink(metered));
         } catch (RuntimeException e) {
             meter.throwIfExhausted();
             throw toBadDocument(e, source);
         }
         graph = triples.toGraph();
         return this;
+    }
+
+    private String prepareXml(String source, BaseIri base, RDFParserBuilder parser) {
+        StoredXml xml = new StoredXml(source, base, meter);
+        xml.declaredBase().ifPresent(bases::add);
+        terms.resolveAliases(xml::original);
+        if (!xml.isRewritten()) {
+            parser.base(base.str());
+        }
+        return xml.text();
     }
 
     static Lang lang(SourceFormat format) {
@@ -282,6 +302,9 @@ final class RdfDocument {
             return lastLine > 0 && lastMessage.contains(iri.iri())
                     ? BadDocument.at(lastLine, lastColumn, iri.toString())
                     : atFirstUse(iri);
+        }
+        if (e instanceof BadDocument bad) {
+            return failure != null ? failure : bad;
         }
         return failure != null ? failure : syntaxError(String.valueOf(e.getMessage()), source, lastLine, lastColumn);
     }
@@ -376,7 +399,9 @@ final class RdfDocument {
             // A resolved base keeps the one before it.
             meter.charge(8 * (ENTRY_BYTES + base.length()));
             meter.spend(base.length(), RdfTerms.LONG_IRIS);
-            bases.add(base);
+            if (format != SourceFormat.RDF_XML) {
+                bases.add(base);
+            }
         }
 
         @Override
@@ -384,7 +409,7 @@ final class RdfDocument {
             // The parser keeps every prefix, however many there are.
             meter.charge(2 * (ENTRY_BYTES + prefix.length() + iri.length()));
             meter.spend(iri.length(), RdfTerms.LONG_IRIS);
-            if (prefixes.size() < PREFIXES_MAX) {
+            if (prefixes.size() < PREFIXES_MAX && StoredXml.isOriginal(prefix)) {
                 prefixes.put(prefix, iri);
             }
         }

@@ -3,18 +3,27 @@ package io.tagbahn.semantics.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.StorableOntology;
+import io.tagbahn.semantics.internal.sparql.CheckedQuery;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.Charset;
+import java.util.List;
+import java.util.Objects;
+import org.apache.jena.sparql.exec.QueryExec;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes store documents as text, so a newer parser must read them as the released one did. Jena 6.0 to 6.4 do not. */
+/** Nodes store documents as text, so a newer parser must read them as the released one did. */
 final class StoredDocumentsTest {
 
     private static final String XML =
@@ -35,6 +44,51 @@ final class StoredDocumentsTest {
 
         assertThat(ontology.graph().stream().map(triple -> triple.getSubject() + " " + triple.getObject()))
                 .containsExactly(subject + " x:C");
+    }
+
+    /** A document that the release refuses must be refused too, or its nodes could not read what a newer one stores. */
+    @Test
+    @Tag("extended")
+    void generatedDocumentsAreReadAsTheReleaseReadsThem() throws IOException {
+        List<String> released;
+        try (InputStream in = Objects.requireNonNull(getClass().getResourceAsStream("released-documents.txt"))) {
+            released = new String(in.readAllBytes(), UTF_8).lines().toList();
+        }
+
+        assertThat(released).hasSize(3000);
+        for (int number = 0; number < released.size(); number++) {
+            DocumentCorpus.Document document = DocumentCorpus.document(number);
+            assertThat(document.checksums())
+                    .as(() -> document + " is read as " + document.readings())
+                    .isEqualTo(released.get(number));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"https://e.org/a//, https://e.org/a//", "urn:acme:card, urn:acme:card", "card, urn:acme:shop/card"})
+    void queryNamesTheTermsThatADocumentNames(String written, String iri) {
+        String triple = "<" + written + "> a <x:C>";
+        String base = "BASE <urn:acme:shop/v1> ";
+        Ontology ontology =
+                new OntologyParser().parse(new Iri("x:o"), RdfFormat.TURTLE, (base + triple + " .").getBytes(UTF_8));
+
+        assertThat(ontology.graph().find().next().getSubject().getURI()).isEqualTo(iri);
+        assertThat(QueryExec.graph(ontology.graph())
+                        .query(CheckedQuery.parse(base + "ASK { " + triple + " }"))
+                        .ask())
+                .isTrue();
+    }
+
+    @Test
+    void errorInARewrittenDocumentNamesItsLine() {
+        String document =
+                XML + "\n<r:type\nr:resource='https://e.org/a//'> </r:type>\n<r:li r:resource='x:a' r:nodeID='n'/>"
+                        + "</r:Description></r:RDF>";
+
+        assertThatThrownBy(() ->
+                        new OntologyParser().parse(new Iri("urn:shop"), RdfFormat.RDF_XML, document.getBytes(UTF_8)))
+                .hasMessageContaining("line 4")
+                .hasMessageNotContaining("alias");
     }
 
     /** RDF/XML is stored in the encoding of its file, and a restore uploads it again. */

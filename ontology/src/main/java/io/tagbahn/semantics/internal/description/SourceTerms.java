@@ -6,13 +6,13 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Literal;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Term;
+import io.tagbahn.semantics.internal.syntax.BaseIri;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.irix.IRIException;
-import org.apache.jena.irix.IRIx;
 
 /** The terms of a description before it is encoded. Blank nodes and relative IRIs are IRIs on a host that cannot exist. */
 final class SourceTerms {
@@ -61,7 +61,7 @@ final class SourceTerms {
             iri = new Iri(
                     SCHEME.matcher(reference).lookingAt()
                             ? reference
-                            : IRIx.create(BASE.value()).resolve(reference).str());
+                            : BaseIri.of(BASE.value()).resolve(reference).str());
         } catch (IRIException e) {
             throw badIri(reference, "is not a valid IRI");
         } catch (InvalidArgument e) {

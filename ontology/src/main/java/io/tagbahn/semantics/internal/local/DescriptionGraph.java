@@ -190,10 +190,6 @@ public final class DescriptionGraph extends GraphBase implements TripleCounts {
 
     /** Returns whether a term of a pattern matches a term of the graph. */
     public static boolean matches(Node wanted, Node term) {
-        // Node.sameValueAs does the same, but its signature differs between Jena 5 and 6.
-        if (wanted.isLiteral() && term.isLiteral()) {
-            return wanted.getLiteral().sameValueAs(term.getLiteral());
-        }
-        return !wanted.isConcrete() || wanted.equals(term);
+        return !wanted.isConcrete() || wanted.sameValueAs(term);
     }
 }

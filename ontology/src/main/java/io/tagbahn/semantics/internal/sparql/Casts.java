@@ -8,15 +8,10 @@ import org.jspecify.annotations.Nullable;
 /** The functions that a query may call by IRI: only the XSD casts, so that no class is loaded dynamically. */
 final class Casts extends FunctionRegistry {
 
-    /** Jena 6 calls this method instead of {@link #get}. */
-    public @Nullable FunctionFactory getFunctionFactory(String iri) {
-        return get(iri);
-    }
-
     @Override
-    public @Nullable FunctionFactory get(String iri) {
+    public @Nullable FunctionFactory getFunctionFactory(String iri) {
         return CheckedQuery.CASTS.contains(iri)
-                ? FunctionRegistry.standardRegistry().get(iri)
+                ? FunctionRegistry.standardRegistry().getFunctionFactory(iri)
                 : null;
     }
 }

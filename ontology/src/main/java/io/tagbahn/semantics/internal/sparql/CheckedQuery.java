@@ -2,6 +2,7 @@
 package io.tagbahn.semantics.internal.sparql;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.semantics.internal.syntax.BaseIri;
 import java.util.Set;
 import org.apache.jena.query.Query;
 import org.apache.jena.query.QueryFactory;
@@ -53,7 +54,7 @@ public final class CheckedQuery {
     public static Query parse(String text) {
         Query query;
         try {
-            query = QueryFactory.create(text, "urn:tagbahn:", Syntax.syntaxSPARQL_11);
+            query = QueryFactory.parse(new ResolvingQuery(), text, null, Syntax.syntaxSPARQL_11);
         } catch (ARQException e) {
             throw new InvalidArgument("query", QueryErrors.describe(e));
         } catch (StackOverflowError e) {
@@ -82,6 +83,20 @@ public final class CheckedQuery {
 
     private static void check(Expr expression) {
         Walker.walk(expression, new Operations(), new Expressions());
+    }
+
+    /** Resolves its IRIs as documents do, so that the same spelling names the same term in both. */
+    private static final class ResolvingQuery extends Query {
+
+        ResolvingQuery() {
+            setBase(BaseIri.of("urn:tagbahn:"));
+        }
+
+        @Override
+        public void setBaseURI(String iri) {
+            seenBaseURI = true;
+            setBase(BaseIri.of(iri));
+        }
     }
 
     private static final class Operations extends OpVisitorBase {

@@ -32,7 +32,7 @@ public final class ParserMessages {
             new Rule("^Unrecognized directive", "unknown directive; use @prefix or @base, in lower case"),
             new Rule("^Failed to find a prefix name.*0x(\\p{XDigit}{4})", "unexpected character U+$1"),
             new Rule("^Subject is a literal", "a literal cannot be a subject"),
-            new Rule("^<([^>]{0,200})> Code: ", "<$1> is not a valid IRI"),
+            new Rule("^<([^>]{0,200})>" + BaseIri.MALFORMED, "<$1> is not a valid IRI"),
             new Rule("^(Unqualified|Non-namespaced)", "an element or attribute has no namespace, as RDF/XML requires"),
             new Rule("only one node element", "a property element may contain only one node element"),
             new Rule("^XML content before|^Non-whitespace text", "text is not allowed between these elements"),

@@ -56,6 +56,7 @@ public final class RdfTerms extends FactoryRDFStd {
     private final Map<String, BadIri> defects = new HashMap<>();
     private final Map<String, Node> checked = new HashMap<>();
     private final Map<String, Node> blanks = new HashMap<>();
+    private UnaryOperator<String> aliases = UnaryOperator.identity();
     private int blankCount;
     private long iriChars;
     private @Nullable BadIri refused;
@@ -78,6 +79,11 @@ public final class RdfTerms extends FactoryRDFStd {
         public String toString() {
             return "<" + Warnings.shown(iri) + "> " + reason;
         }
+    }
+
+    /** Sets the function that replaces the aliases of a {@linkplain StoredXml rewritten document}. */
+    public void resolveAliases(UnaryOperator<String> original) {
+        aliases = original;
     }
 
     /** Returns the first rejected IRI. It is recorded because a parser may replace the exception with its own. */
@@ -123,7 +129,7 @@ public final class RdfTerms extends FactoryRDFStd {
         if (known != null) {
             return known;
         }
-        String iri = unmask(written);
+        String iri = unmask(aliases.apply(written));
         Optional<BadIri> problem = problem(iri);
         if (problem.isPresent() && !isLenient) {
             throw refuse(problem.get());
@@ -190,6 +196,9 @@ public final class RdfTerms extends FactoryRDFStd {
 
     @Override
     public Node createLangLiteral(String lexical, String language) {
+        if (!language.chars().allMatch(c -> c == '-' || (c < 0x80 && Character.isLetterOrDigit(c)))) {
+            throw BadDocument.anywhere(Warnings.quoted(language) + " is not a language tag");
+        }
         return super.createLangLiteral(unmask(lexical), language);
     }
 

@@ -22,7 +22,6 @@ import javax.xml.parsers.ParserConfigurationException;
 import javax.xml.parsers.SAXParser;
 import javax.xml.parsers.SAXParserFactory;
 import org.apache.jena.irix.IRIException;
-import org.apache.jena.irix.IRIx;
 import org.jspecify.annotations.Nullable;
 import org.xml.sax.Attributes;
 import org.xml.sax.InputSource;
@@ -115,6 +114,19 @@ public final class XmlPrecheck {
         return new Expanded(handler.expanded(text), handler::datatype);
     }
 
+    /** Reports the events of a checked text without entities. Namespace declarations count as attributes. */
+    static void read(String text, DefaultHandler2 handler) {
+        try {
+            XMLReader reader = reader(handler, NO_LIMIT, NO_LIMIT);
+            reader.setFeature(SAX_FEATURE + "namespace-prefixes", true);
+            reader.parse(new InputSource(new StringReader(text)));
+        } catch (SAXParseException e) {
+            throw error(e, text, e.getLineNumber(), e.getColumnNumber());
+        } catch (SAXException | IOException e) {
+            throw error(e, text, 0, 0);
+        }
+    }
+
     /** Returns the most references between one {@code <} and the next. */
     private static int referencesInOneTag(String text) {
         int most = 0;
@@ -142,7 +154,8 @@ public final class XmlPrecheck {
         return ParserMessages.error("RDF/XML", String.valueOf(e.getMessage()), text, line, column);
     }
 
-    private static XMLReader reader(Handler handler, String referencesMax, String charactersMax) throws SAXException {
+    private static XMLReader reader(DefaultHandler2 handler, String referencesMax, String charactersMax)
+            throws SAXException {
         try {
             SAXParserFactory factory = SAXParserFactory.newDefaultInstance();
             factory.setNamespaceAware(true);
@@ -367,8 +380,7 @@ public final class XmlPrecheck {
                 throw invalid("a base IRI exceeds the limit of " + IriLimits.CHARS_MAX + " characters");
             }
             try {
-                String resolved =
-                        IRIx.create(bases.element()).resolve(reference).str();
+                String resolved = BaseIri.of(bases.element()).resolve(reference).str();
                 meter.charge(NAME_BYTES + resolved.length());
                 resolvedChars += resolved.length();
                 if (resolvedChars > RESOLVED_CHARS_MAX) {

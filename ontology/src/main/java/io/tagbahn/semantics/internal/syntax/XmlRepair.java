@@ -6,7 +6,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.jena.irix.IRIException;
-import org.apache.jena.irix.IRIx;
 
 /** Rewrites the attribute values for which Jena rejects a whole RDF/XML document: malformed IRIs and language tags. */
 public final class XmlRepair {
@@ -66,7 +65,7 @@ public final class XmlRepair {
             return masked;
         }
         try {
-            IRIx.create(masked);
+            BaseIri.of(masked);
             return masked;
         } catch (IRIException e) {
             return IriMask.SCHEME + masked;
