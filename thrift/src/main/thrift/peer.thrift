@@ -19,7 +19,7 @@ struct RecordFilter {
   4: required list<i32> classes
   /** The subject, predicate or object of any statement. */
   5: required list<i32> terms
-  /** 31 times the hash code of a host, plus a port. Nodes before 0.9.0 ignore this field. */
+  /** 31 times the hash code of a host, plus a port. */
   6: optional list<i32> addresses
 }
 
@@ -56,7 +56,7 @@ struct Caller {
   /** Narrows `leaseEvents` to the events that name this service or one of `eventIds`. */
   11: optional string eventService
   12: optional list<string> eventIds
-  /** Adds the former records of `eventIds`, as expiries. One whose tags were removed has lease time left. Release 0.8.0 ignores it. */
+  /** Adds the former records of `eventIds`, as expiries. One whose tags were removed has lease time left. */
   13: optional bool formerRecords
 }
 
@@ -309,7 +309,7 @@ enum TransferPass {
 struct Place {
   1: required i32 bucket
   2: optional string afterId
-  /** What release 0.8.0 sends instead of `heldShare` if the caller has every entry of the ring. */
+  /** Unused. Its number stays reserved. */
   3: optional i64 heldRing
   /** For `copies`: a ring whose share the caller has. The response may omit that share. */
   4: optional i64 heldShare
@@ -442,7 +442,7 @@ struct Matched {
   5: required list<string> diagnostics
   /** The diagnostics that apply only if no node found a match. */
   6: required list<string> nearMisses
-  /** Always true. Release 0.8.0 counts a response without it as incomplete. */
+  /** Unused. Its number stays reserved. */
   7: optional bool resolvesNames
   /** See Looked.fingerprints. */
   8: optional binary fingerprints

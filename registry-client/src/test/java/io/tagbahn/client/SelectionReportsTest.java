@@ -376,37 +376,6 @@ final class SelectionReportsTest {
     }
 
     @Test
-    void restartedCopyOutdatesOnlyTheHiddenValuesThatItMayHaveReportedAgain() {
-        List<io.tagbahn.model.Tag> fastTags = tagsOf("acme", 1);
-        List<io.tagbahn.model.Tag> slowTags = tagsOf("debit", 9);
-        Registration fast = deploy("acme", 1, 1);
-        Registration slow = deploy("debit", 2, 9);
-        List<io.tagbahn.model.Tag> judged =
-                Stream.concat(fastTags.stream(), slowTags.stream()).toList();
-        // The former process used two values. The new one has not yet been asked for the stricter one.
-        report(idOfFastest(), "--bind days=20", Duration.ZERO, typesOf(judged), judged);
-        Registration successor = deploy("giro", 3, 5);
-        try (RegistryClient client = connect(0);
-                SemanticCopy copy = SemanticCopy.of(client, FAST)) {
-            copy.select(FASTEST.with("days", 20));
-            assertThat(drain(fast, slow).isSafe()).isFalse();
-            report(idOfFastest(), "--bind days=2", Duration.ZERO, typesOf(fastTags), judged);
-            Registration second = deploy("wire", 4, 6);
-
-            await().until(() -> {
-                copy.runtime().review().toCompletableFuture().join();
-                return drain(fast, slow).strandedCallers().stream()
-                        .allMatch(row -> row.services().equals(List.of("acme")));
-            });
-            assertThat(drain(fast).isSafe())
-                    .as("only this provider is fast enough for the other value")
-                    .isFalse();
-            assertThat(drain(slow, successor, second).isSafe()).isTrue();
-            assertThat(callers()).hasSize(1);
-        }
-    }
-
-    @Test
     void iriIsReportedOnlyIfATagHasHadIt() {
         SparqlSelector accepting = SparqlSelector.parse(
                 "accepting.rq",
@@ -455,13 +424,6 @@ final class SelectionReportsTest {
             return SelectionReport.digest(
                     new OntologyMirror(client.runtime(), Optional.of(FAST)).identity() + " " + FASTEST.text());
         }
-    }
-
-    private static List<String> typesOf(List<io.tagbahn.model.Tag> tags) {
-        return tags.stream()
-                .map(io.tagbahn.model.Tag::spelling)
-                .filter(tag -> tag.endsWith("#card>"))
-                .toList();
     }
 
     /** Reports that another version of fastest.rq has selected the service acme. */

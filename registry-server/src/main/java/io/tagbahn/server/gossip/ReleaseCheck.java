@@ -3,7 +3,6 @@ package io.tagbahn.server.gossip;
 
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.swim.NodeRecord;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -15,9 +14,6 @@ public final class ReleaseCheck {
     /** The key in a node's gossip metadata. */
     static final String KEY = "release";
 
-    /** The last release that did not announce itself. */
-    private static final Release UNANNOUNCED = new Release(0, 8);
-
     private ReleaseCheck() {}
 
     /** Returns the refusal for a stream message, or empty if its sender may share a cluster with this node or is not described. */
@@ -26,24 +22,16 @@ public final class ReleaseCheck {
     }
 
     private static Optional<Unauthorized> refusal(NodeRecord sender) {
-        Optional<Release> theirs = releaseOf(sender.metadata());
+        Optional<Release> theirs = Release.parse(sender.metadata().getOrDefault(KEY, ""));
         if (theirs.filter(Release.CURRENT::sharesClusterWith).isPresent()) {
             return Optional.empty();
         }
-        String runs = theirs.map(release -> "release " + release).orElse("a release before " + UNANNOUNCED);
+        String runs = theirs.map(release -> "release " + release).orElse("a release before 0.9");
         Release newer =
                 theirs.filter(release -> release.compareTo(Release.CURRENT) > 0).orElse(Release.CURRENT);
         return Optional.of(new Unauthorized("node " + sender.id() + " runs " + runs
                 + " and cannot share a cluster with a node of release " + Release.CURRENT
                 + "; upgrade one release at a time, so that every node runs the release before " + newer
                 + " when the first one starts with " + newer + " (see docs/guides/upgrades.md)"));
-    }
-
-    /** A node that announces no release counts as the last one that did not, unless it lacks keys that all of its nodes announce. */
-    private static Optional<Release> releaseOf(Map<String, String> metadata) {
-        return Release.parse(metadata.getOrDefault(KEY, ""))
-                .or(() -> metadata.containsKey("plan") && metadata.containsKey("link-state")
-                        ? Optional.of(UNANNOUNCED)
-                        : Optional.empty());
     }
 }

@@ -8,8 +8,6 @@ import io.tagbahn.model.CatalogRequest;
 import io.tagbahn.model.CatalogResponse;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
-import io.tagbahn.model.Overloaded;
-import io.tagbahn.model.Signal;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Tag;
 import io.tagbahn.server.changes.ChangeLogs;
@@ -80,7 +78,7 @@ public record CatalogPages(
         Optional<CatalogToken> token = request.token().flatMap(text -> CatalogToken.parse(text, view));
         Read read = new Read(request, token, limit, ticker.getAsLong() + wait.toNanos());
         CompletionStage<CatalogResponse> response =
-                request.token().isEmpty() ? begin(read) : continueOrBegin(read, wait);
+                request.token().isEmpty() ? snapshot(read) : continueOrBegin(read, wait);
         return scope.isPresent() ? shared.track(response) : response;
     }
 
@@ -94,25 +92,8 @@ public record CatalogPages(
             return recover(continued, NotReady.class, gap -> expired());
         }
         return continued.thenCompose(response -> response.expired()
-                ? begin(new Read(read.request(), Optional.empty(), read.limit(), read.untilNanos()))
+                ? snapshot(new Read(read.request(), Optional.empty(), read.limit(), read.untilNanos()))
                 : CompletableFuture.completedFuture(response));
-    }
-
-    /**
-     * A reader that takes marked pages is refused only if nodes fail during the read. It does not get {@link NotReady} then, because
-     * clients of 0.8.0 respond to that by listing all entries.
-     */
-    private CompletionStage<CatalogResponse> begin(Read read) {
-        return recover(
-                snapshot(read),
-                NotReady.class,
-                gap -> CompletableFuture.failedFuture(
-                        view.allowsPartial()
-                                ? new Overloaded(
-                                        "cannot read the catalog: " + gap.getMessage(),
-                                        Signal.TRY_ELSEWHERE,
-                                        Optional.empty())
-                                : gap));
     }
 
     private static CompletionStage<CatalogResponse> expired() {

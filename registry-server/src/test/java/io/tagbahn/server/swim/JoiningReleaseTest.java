@@ -57,14 +57,12 @@ final class JoiningReleaseTest {
     }
 
     static Stream<Map<String, String>> adjacent() {
-        Map<String, String> previous = Map.of("plan", "0,3,3", "links", "", "link-state", "");
-        return Stream.of(previous, CURRENT, release(0, 1), release(1, 0));
+        return Stream.of(release(0, -1), CURRENT, release(0, 1), release(1, 0));
     }
 
     static Stream<Map<String, String>> distant() {
         return Stream.of(
-                Map.of("plan", "0,3,3", "links", ""),
-                Map.of("links", "", "link-state", ""),
+                Map.of("plan", "0,3,3", "links", "", "link-state", ""),
                 Map.of("release", "none"),
                 release(0, -2),
                 release(0, 2),
@@ -128,7 +126,7 @@ final class JoiningReleaseTest {
     void refusalGivesTheUpgradeStep() {
         assertThatThrownBy(() -> join(Map.of(), CURRENT))
                 .hasMessageContainingAll(
-                        "node joining runs a release before 0.8",
+                        "node joining runs a release before 0.9",
                         "upgrade one release at a time, so that every node runs the release before " + RELEASE);
     }
 }

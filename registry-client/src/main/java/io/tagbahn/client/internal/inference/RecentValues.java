@@ -142,9 +142,7 @@ public final class RecentValues {
                 .values();
         CompletableFuture<Void> steps = CompletableFuture.completedFuture(null);
         for (List<Use> values : byQuery) {
-            if (atMillis.isPresent()
-                    && (values.size() > 1
-                            || reports.hasHiddenValuesOf(values.get(0).selector()))) {
+            if (atMillis.isPresent() && values.size() > 1) {
                 Use last = values.get(0);
                 steps = steps.thenCompose(
                         before -> reports.cutOff(last.selector(), atMillis.getAsLong(), idleTime(last)));

@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -52,8 +51,6 @@ final class ReportWriter {
 
     /** A value keeps its row when the last tag that has it goes, because its caller is then unmet. */
     private final Set<String> reportedIris = new HashSet<>();
-
-    private final Set<String> textsWithHiddenValues = ConcurrentHashMap.newKeySet();
 
     private final Supplier<String> secret;
 
@@ -119,11 +116,6 @@ final class ReportWriter {
         remembered.add(entry);
     }
 
-    /** Returns whether a report of the selector's query has hidden a value. Thread-safe. */
-    boolean hasHiddenValuesOf(SparqlSelector selector) {
-        return textsWithHiddenValues.contains(selector.text());
-    }
-
     /** Returns the report that outdates the earlier reports of all values of a selector. */
     SelectionReport cutoff(SparqlSelector selector) {
         Question cutoff = question(selector, Question.CUTOFF, Question.CUTOFF);
@@ -139,7 +131,6 @@ final class ReportWriter {
             if (!shown.containsValue(SparqlSelector.HIDDEN)) {
                 return question(selector, values, values);
             }
-            remember(textsWithHiddenValues, selector.text());
             // The next run of a job must replace this report. To test a guess, one needs the token and the query's
             // text.
             return question(selector, values, secret.get() + selector.fingerprint());

@@ -51,7 +51,7 @@ final class TombstoneEviction {
         if (!round.compareAndSet(last, next)) {
             return Objects.requireNonNull(round.get());
         }
-        // The empty call spares the search while a member is away or runs release 0.8.0, which lacks it.
+        // The empty call spares the search while a member is away.
         onEveryMember(node -> node.saveTombstones(List.of(), context.callDeadline()))
                 .thenCompose(isPossible -> isPossible
                         ? context.local()

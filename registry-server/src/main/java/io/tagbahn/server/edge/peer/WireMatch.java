@@ -62,7 +62,6 @@ final class WireMatch {
                         response.diagnostics(),
                         response.nearMisses())
                 .setTermWarnings(WireDiagnostics.termWarnings(response.diagnostics()))
-                .setResolvesNames(true)
                 .setFingerprints(views.fingerprints())
                 .setRetagged(WireViews.toWire(response.retagged()))
                 .setDrops(WireViews.details(response.retagged()));

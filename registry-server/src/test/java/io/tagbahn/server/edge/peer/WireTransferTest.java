@@ -10,7 +10,6 @@ import io.tagbahn.server.protocol.RecoveryStatus;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.protocol.TransferScope;
-import io.tagbahn.thrift.peer.Place;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -26,11 +25,6 @@ class WireTransferTest {
         TransferScope scope = new TransferScope(pass, OptionalLong.of(7));
 
         assertThat(WirePeer.scope(WirePeer.toWire(ScanCursor.START, scope))).isEqualTo(scope);
-    }
-
-    @Test
-    void heldRingOfThePreviousReleaseCountsAsAHeldShare() {
-        assertThat(WirePeer.scope(new Place(0).setHeldRing(7)).heldRing()).hasValue(7);
     }
 
     @Test
