@@ -18,6 +18,7 @@ final class Released {
     static final String END_OF_EXPORT = "# end of export\n";
 
     private static final List<String> NEWEST_FIRST = List.of(
+            "0d03402c",
             "57ce9823",
             "522d5a58",
             "5b9a6aef",

@@ -68,7 +68,8 @@ final class ReleasedDataTest {
             Map.entry("eee2616d", "4536eef7dce13bc2322693392a4e690e"),
             Map.entry("5b9a6aef", "4536eef7dce13bc2322693392a4e690e"),
             Map.entry("522d5a58", "4536eef7dce13bc2322693392a4e690e"),
-            Map.entry("57ce9823", "c5ce6fb3aa371a736aaaaee02c10c45f"));
+            Map.entry("57ce9823", "c5ce6fb3aa371a736aaaaee02c10c45f"),
+            Map.entry("0d03402c", "c5ce6fb3aa371a736aaaaee02c10c45f"));
 
     private final Path fixture;
 

@@ -29,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -77,6 +78,13 @@ final class ReleasedSelectionsTest {
                             host -> host.address().toString());
                     assertThat(called).isEqualTo("192.0.2.70:8080");
                 }
+                boolean hasRows = Released.since("0d03402c").anyMatch(fixture.getParent()::endsWith);
+                Optional<String> provider = byQuery.call(
+                        Timeouts.PATIENCE,
+                        Idempotency.IDEMPOTENT,
+                        host -> host.row().text("provider"));
+                assertThat(provider)
+                        .isEqualTo(hasRows ? Optional.of("https://shop.example/ns#acme-pay") : Optional.empty());
             }
         }
     }

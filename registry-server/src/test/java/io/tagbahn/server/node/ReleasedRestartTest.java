@@ -30,7 +30,17 @@ final class ReleasedRestartTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"d340ca40", "f9fd6a50", "74aad88b", "01d94ea4", "eee2616d", "5b9a6aef", "522d5a58", "57ce9823"})
+            strings = {
+                "d340ca40",
+                "f9fd6a50",
+                "74aad88b",
+                "01d94ea4",
+                "eee2616d",
+                "5b9a6aef",
+                "522d5a58",
+                "57ce9823",
+                "0d03402c"
+            })
     void singleNodeKeepsItsLeasesAndCallers(String release, @TempDir Path folder) throws IOException {
         Path fixture = FIXTURES.resolve(release);
         JsonNode recorded = new ObjectMapper()
@@ -55,7 +65,7 @@ final class ReleasedRestartTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"01d94ea4", "eee2616d", "5b9a6aef", "522d5a58", "57ce9823"})
+    @ValueSource(strings = {"01d94ea4", "eee2616d", "5b9a6aef", "522d5a58", "57ce9823", "0d03402c"})
     void reportedSelectionsStillProtectTheirProvider(String release, @TempDir Path folder) throws IOException {
         Path fixture = FIXTURES.resolve(release);
         try (Node node = restart(fixture, folder.resolve("data"))) {
