@@ -73,6 +73,16 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
         }
     }
 
+    /** Schedules a task that is dropped if the scheduler is closed, whatever its {@link OnClose} says about new tasks. */
+    @SuppressWarnings("FutureReturnValueIgnored") // runSafely logs a failure
+    void afterUnlessClosed(Duration delay, Runnable task) {
+        try {
+            executor.schedule(() -> runSafely(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            log.trace("{} is closed", name, e);
+        }
+    }
+
     /** Logs a failure, which the executor would otherwise hide in a future that nobody reads. */
     private void runSafely(Runnable task) {
         progress.advance();

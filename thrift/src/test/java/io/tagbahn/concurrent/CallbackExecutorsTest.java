@@ -3,64 +3,73 @@ package io.tagbahn.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("extended")
 class CallbackExecutorsTest {
 
+    private final ThreadScheduler timer = new ThreadScheduler("timer", ThreadScheduler.OnClose.DRAIN);
+    private final CallbackExecutor executor = new CallbackExecutor("callbacks", timer);
+
+    @AfterEach
+    void closeTimer() {
+        timer.close();
+    }
+
     @Test
-    void elasticExecutorGrowsToItsLimitThenQueuesThenRejects() throws Exception {
-        ElasticExecutor executor = new ElasticExecutor("elastic");
+    void tasksBlockAtOnceUpToTheLimitAndFurtherOnesAreRejected() throws InterruptedException {
         CompletableFuture<Void> released = new CompletableFuture<>();
-        CountDownLatch started = new CountDownLatch(ElasticExecutor.THREADS_MAX);
-        CountDownLatch queued = new CountDownLatch(ElasticExecutor.WAITING_MAX);
+        CountDownLatch started = new CountDownLatch(CallbackExecutor.TASKS_MAX);
         try {
-            for (int i = 0; i < ElasticExecutor.THREADS_MAX; i++) {
+            for (int i = 0; i < CallbackExecutor.TASKS_MAX; i++) {
                 executor.execute(() -> {
                     started.countDown();
                     released.join();
                 });
             }
             assertThat(started.await(60, TimeUnit.SECONDS)).isTrue();
-            for (int i = 0; i < ElasticExecutor.WAITING_MAX; i++) {
-                executor.execute(queued::countDown);
-            }
             assertThatThrownBy(() -> executor.execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
         } finally {
             released.complete(null);
-            executor.release();
         }
-        assertThat(queued.await(60, TimeUnit.SECONDS)).isTrue();
+        await().ignoreException(RejectedExecutionException.class).untilAsserted(() -> executor.execute(() -> {}));
     }
 
-    /** On 16 threads the last task would wait for over half a second, so the result does not depend on the machine's speed. */
     @Test
-    void elasticExecutorGrowsForABacklogOfTasksThatBlockBriefly() throws Exception {
-        ElasticExecutor executor = new ElasticExecutor("elastic");
-        Set<Thread> threads = ConcurrentHashMap.newKeySet();
-        CountDownLatch finished = new CountDownLatch(10_000);
-        for (int i = 0; i < 10_000; i++) {
-            executor.execute(() -> {
-                threads.add(Thread.currentThread());
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-                finished.countDown();
-            });
+    void taskRunsWhileOthersSpinOnEveryCarrier() {
+        AtomicBoolean isOver = new AtomicBoolean();
+        try {
+            for (int i = 0; i <= Runtime.getRuntime().availableProcessors(); i++) {
+                executor.execute(() -> {
+                    while (!isOver.get()) {
+                        Thread.onSpinWait();
+                    }
+                });
+            }
+            assertThat(CompletableFuture.runAsync(() -> {}, executor)).succeedsWithin(Duration.ofSeconds(30));
+        } finally {
+            isOver.set(true);
         }
-        assertThat(finished.await(60, TimeUnit.SECONDS)).isTrue();
-        executor.release();
-        assertThat(threads).hasSizeGreaterThan(16);
+    }
+
+    @Test
+    void tasksStillRunAfterTheTimerIsClosed() {
+        timer.close();
+
+        assertThat(CompletableFuture.runAsync(() -> {}, executor)).succeedsWithin(Duration.ofSeconds(30));
     }
 
     @Test

@@ -15,7 +15,7 @@ import io.tagbahn.client.calls.HostCall;
 import io.tagbahn.client.calls.HostView;
 import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.client.internal.hosts.Ranking;
-import io.tagbahn.concurrent.ElasticExecutor;
+import io.tagbahn.concurrent.CallbackExecutor;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.Instance;
@@ -108,7 +108,7 @@ public final class CallerRuntime implements AutoCloseable {
             log.warn("attemptTimeout has no effect, because retry.attemptsMax is 1; set timeout instead");
         }
         ThreadScheduler timer = new ThreadScheduler("tagbahn-caller", ThreadScheduler.OnClose.DRAIN);
-        ElasticExecutor threads = new ElasticExecutor("tagbahn-caller-callbacks");
+        Executor threads = new CallbackExecutor("tagbahn-caller-callbacks", timer);
         Executor callbacks = task -> {
             try {
                 threads.execute(task);
@@ -116,11 +116,7 @@ public final class CallerRuntime implements AutoCloseable {
                 task.run(); // a call must always end
             }
         };
-        Runnable end = () -> {
-            timer.close();
-            threads.release();
-        };
-        return started(feed, target, config, kinds, listener, timer, callbacks, end, TICKER, RANDOM);
+        return started(feed, target, config, kinds, listener, timer, callbacks, timer::close, TICKER, RANDOM);
     }
 
     static CallerRuntime started(

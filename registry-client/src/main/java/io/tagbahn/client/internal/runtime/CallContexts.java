@@ -4,7 +4,6 @@ package io.tagbahn.client.internal.runtime;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.TraceSource;
-import io.tagbahn.concurrent.ElasticExecutor;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CallerKind;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -48,7 +48,7 @@ final class CallContexts {
     private final Scheduler timer;
     private final LongSupplier nanos;
     private final RateLimitedLog traceFailures;
-    private final ElasticExecutor threads = new ElasticExecutor(SharedResources.NAME + "-token");
+    private final Executor threads;
     private final AtomicReference<@Nullable Identity> identity = new AtomicReference<>();
 
     @GuardedBy("this")
@@ -61,10 +61,11 @@ final class CallContexts {
     private int running;
 
     @SuppressWarnings("ReferenceEquality") // compares identities
-    CallContexts(RegistryClientConfig config, Scheduler timer, LongSupplier nanos) {
+    CallContexts(RegistryClientConfig config, Scheduler timer, Executor threads, LongSupplier nanos) {
         this.config = config;
         this.mayBlock = !config.token().isFixed() || config.trace() != TraceSource.NONE;
         this.timer = timer;
+        this.threads = threads;
         this.nanos = nanos;
         this.traceFailures =
                 new RateLimitedLog(LoggerFactory.getLogger(CallContexts.class), Duration.ofMinutes(1), nanos);
@@ -160,9 +161,5 @@ final class CallContexts {
                 succeeded = invocation;
             }
         }
-    }
-
-    void close() {
-        threads.release();
     }
 }

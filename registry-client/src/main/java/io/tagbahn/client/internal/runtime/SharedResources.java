@@ -25,7 +25,7 @@ import io.tagbahn.client.internal.transport.ThriftNode;
 import io.tagbahn.client.internal.transport.ThriftPolls;
 import io.tagbahn.client.internal.transport.ThriftWarmUp;
 import io.tagbahn.client.internal.transport.Timing;
-import io.tagbahn.concurrent.ElasticExecutor;
+import io.tagbahn.concurrent.CallbackExecutor;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.concurrent.Threads;
@@ -72,9 +72,9 @@ public final class SharedResources implements AutoCloseable {
 
     final ClientEnvironment environment;
     /** Runs callbacks, unless the application supplies an executor. */
-    final ElasticExecutor callbacks = new ElasticExecutor(NAME + "-callbacks");
-    /** Hands callbacks to supplied executors. It is separate, so that blocked listeners cannot use up its threads. */
-    final ElasticExecutor dispatcher = new ElasticExecutor(NAME + "-dispatcher");
+    final Executor callbacks;
+    /** Hands callbacks to supplied executors. It is separate, so that blocked listeners cannot use up its limit. */
+    final Executor dispatcher;
 
     final ThreadPoolExecutor inference;
     final CallContexts contexts;
@@ -110,6 +110,8 @@ public final class SharedResources implements AutoCloseable {
         this.nanos = nanos;
         this.timer = environment.timer(timerThread);
         this.timing = new Timing(timer, nanos, random);
+        this.callbacks = new CallbackExecutor(NAME + "-callbacks", timerThread);
+        this.dispatcher = new CallbackExecutor(NAME + "-dispatcher", timerThread);
         this.inference = inferenceThread();
         this.loops = EventLoops.start(NAME + "-io", 1, nanos);
         ThriftWarmUp.run(config, rpc(config.connection()), loops);
@@ -119,7 +121,7 @@ public final class SharedResources implements AutoCloseable {
         this.nodes = new NodePicker(
                 given, this::node, config.call().avoidFailedFor(), config.call().avoidFailedMax(), nanos, random);
         this.restarts = new RestartDetector(nodes, config.kept().refillTime(), nanos);
-        this.contexts = new CallContexts(config, timer, nanos);
+        this.contexts = new CallContexts(config, timer, new CallbackExecutor(NAME + "-token", timerThread), nanos);
         this.calls = new RegistryCalls(
                 nodes, config.call(), timeout -> contexts.next(config, timeout), restarts, timing, counters);
         this.polling = new PollingContext(calls, timer, nanos, random, () -> closed);
@@ -230,9 +232,6 @@ public final class SharedResources implements AutoCloseable {
         timerThread.close();
         cacheWriter.ifPresent(DiscoveryCacheWriter::close);
         inference.shutdown();
-        contexts.close();
-        callbacks.release();
-        dispatcher.release();
         loops.close();
     }
 }
