@@ -74,6 +74,20 @@ final class ClassArchiveTest {
     }
 
     @Test
+    void markingThresholdHasTheNameThatTheJavaVersionKnows() throws IOException {
+        assertThat(launch("serve", "TAGBAHN_CDS", "off"))
+                .contains("-XX:InitiatingHeapOccupancyPercent=90")
+                .doesNotContain("G1IHOP");
+        Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"27\"\n");
+
+        assertThat(launch("serve", "TAGBAHN_CDS", "off"))
+                .contains("-XX:G1IHOP=90")
+                .doesNotContain("InitiatingHeap");
+        assertThat(launch("serve", "JAVA_TOOL_OPTIONS", "-XX:InitiatingHeapOccupancyPercent=60"))
+                .doesNotContain("G1IHOP");
+    }
+
+    @Test
     void commandRunsWithoutACacheDirectory() {
         assertThat(launch("serve", "XDG_CACHE_HOME", folder + "/release"))
                 .contains("io.tagbahn.cli.Main serve")

@@ -33,7 +33,7 @@ public final class Jvm {
                 "-XX:G1ExpandByPercentOfAvailable=0",
                 "-XX:G1HeapRegionSize=1m",
                 "-XX:-G1UseAdaptiveIHOP",
-                "-XX:InitiatingHeapOccupancyPercent=90",
+                Runtime.version().feature() >= 27 ? "-XX:G1IHOP=90" : "-XX:InitiatingHeapOccupancyPercent=90",
                 "-XX:G1ReservePercent=2",
                 "-XX:MarkStackSize=128k",
                 "-XX:MaxTenuringThreshold=1",
