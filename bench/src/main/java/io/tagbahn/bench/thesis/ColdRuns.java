@@ -17,7 +17,6 @@ import io.tagbahn.bench.thesis.ThesisPlan.Setup;
 import io.tagbahn.model.Tag;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,7 +94,8 @@ public final class ColdRuns {
     private void measure(Setup setup, List<Experiment> session, Path folder, Map<Key, List<Timing>> timings) {
         List<Experiment> all = session.stream().filter(experiments::contains).toList();
         try (ColdClientProcess client = ColdClientProcess.start(tags, all, folder);
-                ReusedProcesses processes = new ReusedProcesses(folder, classArchive()); // for this one cluster only
+                ReusedProcesses processes =
+                        new ReusedProcesses(folder, NodeCache.own().jvmArguments());
                 RunningCluster cluster = processes.start(setup.nodes(), setup.replicas(), List.of())) {
             List<Timing> times = client.run(cluster.nodes().get(0).address());
             for (int i = 0; i < all.size(); i++) {
@@ -105,14 +105,6 @@ public final class ColdRuns {
         } catch (IOException e) {
             throw new UncheckedIOException("cold run on " + setup.label() + " failed: " + e.getMessage(), e);
         }
-    }
-
-    /** The launcher's class archive, if this JVM uses one, so that nodes load classes as {@code tagbahn serve} does. */
-    private static List<String> classArchive() {
-        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(argument ->
-                        argument.startsWith("-XX:SharedArchiveFile=") || argument.startsWith("-XX:AOTCache="))
-                .toList();
     }
 
     private static ThesisRow withCold(ThesisRow row, Map<Key, List<Timing>> timings) {

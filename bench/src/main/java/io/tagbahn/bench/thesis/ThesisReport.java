@@ -45,14 +45,16 @@ public final class ThesisReport implements Report {
 
     private final List<ThesisRow> rows;
     private final Form form;
+    private final NodeCache cache;
 
     public ThesisReport(List<ThesisRow> rows) {
-        this(rows, Form.SUMMARY);
+        this(rows, Form.SUMMARY, new NodeCache(List.of()));
     }
 
-    public ThesisReport(List<ThesisRow> rows, Form form) {
+    public ThesisReport(List<ThesisRow> rows, Form form, NodeCache cache) {
         this.rows = List.copyOf(rows);
         this.form = form;
+        this.cache = cache;
     }
 
     /** Returns the rows of the largest cluster with the fewest replicas. */
@@ -107,7 +109,8 @@ public final class ThesisReport implements Report {
 
     @Override
     public List<String> legend() {
-        return Stream.concat(LEGEND.stream(), Stream.of(form.note)).toList();
+        String cacheNote = "The nodes of cold runs use " + cache.description() + ", as tagbahn serve does here.";
+        return Stream.concat(LEGEND.stream(), Stream.of(cacheNote, form.note)).toList();
     }
 
     private Columns<ThesisRow> columns() {
@@ -149,6 +152,7 @@ public final class ThesisReport implements Report {
     public JsonObject json() {
         JsonObject document = columns().document(rows);
         document.addProperty("conclusion", String.join("\n", conclusion()));
+        document.addProperty("coldJvmCache", cache.description());
         JsonObject thesis = new JsonObject();
         thesis.addProperty("citation", ThesisFigures.CITATION);
         thesis.addProperty("machine", ThesisFigures.MACHINE);

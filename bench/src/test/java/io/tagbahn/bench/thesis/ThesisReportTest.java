@@ -173,7 +173,11 @@ final class ThesisReportTest {
                                 "warm range",
                                 "warm repeated"),
                         List.of("list all entries", "35.8", "-", "-", "-", "4.25", "4.25 to 9", "0"));
-        ThesisReport details = new ThesisReport(List.of(row(Experiment.LIST, 5, 3)), ThesisReport.Form.DETAILS);
+        ThesisReport details = new ThesisReport(
+                List.of(row(Experiment.LIST, 5, 3)),
+                ThesisReport.Form.DETAILS,
+                new NodeCache(List.of("-XX:AOTCache=1.aot")));
+        assertThat(details.legend()).anyMatch(line -> line.contains("cold runs use the AOT cache"));
         assertThat(details.summaries()).isEmpty();
         assertThat(details.html("a machine")).contains("stdevMillis");
     }

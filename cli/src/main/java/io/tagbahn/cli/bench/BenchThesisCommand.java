@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import io.tagbahn.bench.harness.Progress;
 import io.tagbahn.bench.harness.ReusedProcesses;
 import io.tagbahn.bench.thesis.ColdRuns;
+import io.tagbahn.bench.thesis.NodeCache;
 import io.tagbahn.bench.thesis.ThesisBench;
 import io.tagbahn.bench.thesis.ThesisPlan;
 import io.tagbahn.bench.thesis.ThesisReport;
@@ -124,7 +125,8 @@ final class BenchThesisCommand implements Callable<Integer> {
         ColdRuns cold = coldRuns(plan);
         List<ThesisRow> rows = ProcessBenchmark.execute(
                 environment, (children, progress) -> measure(plan, cold, children.folder(), progress));
-        ThesisReport report = new ThesisReport(rows, details ? ThesisReport.Form.DETAILS : ThesisReport.Form.SUMMARY);
+        ThesisReport report = new ThesisReport(
+                rows, details ? ThesisReport.Form.DETAILS : ThesisReport.Form.SUMMARY, NodeCache.own());
         figures.noteQuickRun(
                 quick,
                 "the JVMs are still compiling, so warm times can be several times those of a full run, and cold times come from one run. It cannot confirm the times or ratios in the manual");
