@@ -15,8 +15,10 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.NodeConfig;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +40,11 @@ final class ClusterTraining {
 
     private static final Duration READY_MAX = Duration.ofSeconds(30);
     private static final Duration READY_POLL = Duration.ofMillis(20);
+    private static final int PROFILE_ROUNDS = 12;
+
+    /** A node's JVM compiles a method after 60 calls, and only compiled methods have an entry in the AOT cache. */
+    private static final int OTHER_API_ROUNDS = 100;
+
     private static final int CALLS_PER_BURST = 40;
     private static final int TAGS_PER_CALL = 10;
     private static final HostPort ADDRESS = HostPort.parse("192.0.2.1:80");
@@ -48,33 +55,52 @@ final class ClusterTraining {
         this.client = client;
     }
 
-    /** @param rounds how often to repeat the calls; one round loads their classes, and more rounds profile them */
-    static void run(Path data, int rounds) {
-        try (Node first = start(data, "node-1", "");
-                Node second = start(data, "node-2", first.advertised().toString());
-                Node third = start(data, "node-3", first.advertised().toString());
+    /** @param profiles whether to use every API and repeat the calls; otherwise one round loads the common classes */
+    static void run(Path data, boolean profiles) {
+        Map<String, String> apis =
+                profiles ? Map.of("http.listen", "127.0.0.1:0", "dns.listen", "127.0.0.1:0") : Map.of();
+        try (Node first = start(data, "node-1", apis);
+                Node second = start(data, "node-2", joining(first));
+                Node third = start(data, "node-3", joining(first));
                 RegistryClient client = TrainingRun.connect(first)) {
             awaitReady(List.of(first, second, third));
             ClusterTraining training = new ClusterTraining(client);
-            for (int round = 0; round < rounds; round++) {
+            for (int round = 0; round < (profiles ? PROFILE_ROUNDS : 1); round++) {
                 training.registerAndDiscover(round);
             }
             await(client.membersAsync());
             training.infer();
-        } catch (RegistryException e) {
+            if (profiles) {
+                useOtherApis(first);
+            }
+        } catch (RegistryException | IOException e) {
             log.warn("the training run skips the rest of its cluster requests: {}", e.getMessage());
         }
     }
 
-    private static Node start(Path data, String id, String seed) {
-        return Node.start(NodeConfig.parse(Map.of(
+    private static Map<String, String> joining(Node seed) {
+        return Map.of("cluster.seeds", seed.advertised().toString());
+    }
+
+    private static Node start(Path data, String id, Map<String, String> moreSettings) {
+        Map<String, String> settings = new HashMap<>(Map.of(
                 "node.id", id,
                 "node.listen", "127.0.0.1:0",
                 "node.data-dir", data.resolve(id).toString(),
-                "cluster.seeds", seed,
                 "cluster.replicas", "2",
                 "cluster.settle", "100ms",
-                "cluster.handover", "1ms")));
+                "cluster.handover", "1ms"));
+        settings.putAll(moreSettings);
+        return Node.start(NodeConfig.parse(settings));
+    }
+
+    private static void useOtherApis(Node node) throws IOException {
+        for (int round = 0; round < OTHER_API_ROUNDS; round++) {
+            ApiTraining.send(node, ApiTraining.HTTP);
+            ApiTraining.send(node, ApiTraining.CONSUL);
+            ApiTraining.send(node, ApiTraining.EUREKA);
+            ApiTraining.resolve(node);
+        }
     }
 
     private static void awaitReady(List<Node> nodes) {
