@@ -7,6 +7,7 @@ import io.tagbahn.cli.console.Output;
 import io.tagbahn.cli.console.ProcessSignals;
 import io.tagbahn.cli.console.StopSignal;
 import io.tagbahn.concurrent.NonBlockingOutput;
+import io.tagbahn.server.node.OptimizingCompiler;
 import io.tagbahn.text.Causes;
 import io.tagbahn.text.DurableFiles;
 import java.io.FileDescriptor;
@@ -47,6 +48,9 @@ public final class Main {
         NonBlockingOutput stdout = new NonBlockingOutput("stdout", new FileOutputStream(FileDescriptor.out));
         PrintStream err = new PrintStream(stderr, true, StandardCharsets.UTF_8);
         System.setErr(err); // for libraries and uncaught exceptions
+        if (args.length > 0 && args[0].equals("serve")) {
+            OptimizingCompiler.lowerPriority();
+        }
         Runnable stopBlocking = () -> {
             stderr.start(Duration.ZERO);
             stdout.start(OUTPUT_PATIENCE);

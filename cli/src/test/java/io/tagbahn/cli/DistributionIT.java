@@ -28,6 +28,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -145,6 +147,31 @@ final class DistributionIT {
                     .until(() -> providers.stream()
                             .allMatch(provider -> provider.info().command().isEmpty()));
         }
+    }
+
+    @EnabledOnOs(OS.LINUX)
+    @Tag("slow")
+    @Test
+    void optimizingCompilerOfANodeHasALowerPriorityThanTheQuickOne() throws IOException {
+        Map<String, String> variables = Map.of("TAGBAHN_CDS", "off", "TAGBAHN_JVM_OPTS", "-XX:CICompilerCount=2");
+        try (TestingProcess node =
+                TestingProcess.start(folder, TestingProcess.script(), variables, "serve", "--listen", "127.0.0.1:0")) {
+            node.awaitLine("ready ");
+
+            assertThat(niceValue(node, "C2 CompilerThre")).isGreaterThan(niceValue(node, "C1 CompilerThre"));
+        }
+    }
+
+    private static int niceValue(TestingProcess process, String threadName) throws IOException {
+        try (Stream<Path> threads = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
+            for (Path thread : threads.toList()) {
+                String[] status = Files.readString(thread.resolve("stat")).split("[()]", -1);
+                if (status[1].equals(threadName)) {
+                    return Integer.parseInt(status[2].strip().split(" ", -1)[16]);
+                }
+            }
+        }
+        throw new AssertionError("no thread is named " + threadName);
     }
 
     @Test

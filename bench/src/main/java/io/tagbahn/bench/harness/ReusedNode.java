@@ -3,6 +3,7 @@ package io.tagbahn.bench.harness;
 
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.OptimizingCompiler;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -27,6 +28,7 @@ final class ReusedNode {
      * address.
      */
     public static void main(String[] args) throws IOException {
+        OptimizingCompiler.lowerPriority(); // as tagbahn serve does
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             @Nullable Node node = null;
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
