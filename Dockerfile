@@ -44,8 +44,8 @@ RUN groupadd --gid 10001 tagbahn \
 COPY --from=build /opt/java /opt/java
 COPY --from=build /src/cli/target/tagbahn /opt/tagbahn
 ENV JAVA_HOME=/opt/java PATH=/opt/java/bin:/usr/local/bin:/usr/bin:/bin LC_ALL=C.UTF-8
-# Create the class data sharing archives now, not at the first start.
-RUN tagbahn --version && tagbahn route --help >/dev/null && ls /opt/tagbahn/cache/*.jsa
+# Create the nodes' AOT cache, and the class archives of the router and the other commands.
+RUN TAGBAHN_CDS=aot tagbahn --version && tagbahn route --help >/dev/null && ls /opt/tagbahn/cache/*.aot /opt/tagbahn/cache/*.jsa
 
 # Numeric, so that Kubernetes can verify runAsNonRoot.
 USER 10001:10001

@@ -43,12 +43,12 @@ class Images:
         self.manifest.append({"Config": f"{file}.json", "RepoTags": [f"{REGISTRY}/{name}"], "Layers": layers})
 
     def add_build(self, name: str, distribution: Path) -> None:
-        """Replaces the distribution, and creates its class archives as the Dockerfile does."""
+        """Replaces the distribution, and creates its caches as the Dockerfile does."""
         home, layer = self.root / "opt/tagbahn", self.directory / name.replace(":", "-")
         shutil.rmtree(home)
         shutil.copytree(distribution, home, ignore=shutil.ignore_patterns("*.jsa", "*.aot"))
         train = 'mount -t proc proc "$0/proc" && mount --rbind /dev "$0/dev" && exec chroot "$0" env -i "$@"'
-        commands = "tagbahn --version && tagbahn route --help && ls /opt/tagbahn/cache/*.jsa"
+        commands = "TAGBAHN_CDS=aot tagbahn --version && tagbahn route --help && ls /opt/tagbahn/cache/*.aot"
         run("unshare", "--mount", "sh", "-c", train, self.root, *self.config["config"]["Env"], "sh", "-c", commands)
         shutil.copytree(home, layer / "opt/tagbahn")
         (layer / "opt/tagbahn/.wh..wh..opq").touch()  # Hides the files of the lower layers.

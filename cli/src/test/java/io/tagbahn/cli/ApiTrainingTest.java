@@ -31,7 +31,13 @@ final class ApiTrainingTest {
     private static void requireSuccess(HttpConnection connection, List<Request> requests) throws IOException {
         for (Request request : requests) {
             Response response = connection.call(request);
-            assertThat(response.status()).as("%s: %s", request, response.body()).isBetween(200, 299);
+            if (request.path().contains("/absent/")) {
+                assertThat(response.status()).isEqualTo(404);
+            } else {
+                assertThat(response.status())
+                        .as("%s: %s", request, response.body())
+                        .isBetween(200, 299);
+            }
         }
     }
 }
