@@ -10,9 +10,18 @@ import java.net.DatagramSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 
 /** The requests that the {@link TrainingRun} sends over HTTP and DNS. Each list can be sent repeatedly. */
 final class ApiTraining {
+
+    /** The settings with which a node serves every API. */
+    static final Map<String, String> SETTINGS = Map.of(
+            "http.listen", "127.0.0.1:0",
+            "dns.listen", "127.0.0.1:0",
+            "compat.consul", "true",
+            "compat.eureka", "true",
+            "compat.eureka-warm-up", "0ms");
 
     /** Leaves two instances of the service {@code web} registered. */
     static final List<Request> HTTP = List.of(

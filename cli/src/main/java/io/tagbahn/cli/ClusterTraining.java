@@ -57,9 +57,7 @@ final class ClusterTraining {
 
     /** @param profiles whether to use every API and repeat the calls; otherwise one round loads the common classes */
     static void run(Path data, boolean profiles) {
-        Map<String, String> apis =
-                profiles ? Map.of("http.listen", "127.0.0.1:0", "dns.listen", "127.0.0.1:0") : Map.of();
-        try (Node first = start(data, "node-1", apis);
+        try (Node first = start(data, "node-1", profiles ? ApiTraining.SETTINGS : Map.of());
                 Node second = start(data, "node-2", joining(first));
                 Node third = start(data, "node-3", joining(first));
                 RegistryClient client = TrainingRun.connect(first)) {

@@ -9,7 +9,6 @@ import io.tagbahn.bench.harness.HttpConnection.Response;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,7 +17,7 @@ final class ApiTrainingTest {
 
     @Test
     void nodeAcceptsEveryRequestRepeatedly(@TempDir Path data) throws IOException {
-        try (TestingNode node = TestingNode.start(data, Map.of("http.listen", "127.0.0.1:0"));
+        try (TestingNode node = TestingNode.start(data, ApiTraining.SETTINGS);
                 HttpConnection connection = new HttpConnection(node.httpPort())) {
             for (List<Request> api :
                     List.of(ApiTraining.HTTP, ApiTraining.CONSUL, ApiTraining.EUREKA, ApiTraining.METRICS)) {
