@@ -14,6 +14,7 @@ import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.TestClients;
 import io.tagbahn.client.TlsConfig;
 import io.tagbahn.client.TokenSource;
+import io.tagbahn.model.Iri;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -241,6 +242,53 @@ final class TokenSecrecyTest {
                 "/v1/agent/service/",
                 "/eureka/apps/cards/")) {
             get(path + TOKEN);
+        }
+    }
+
+    @Test
+    void tokenInALookupIsRecordedWithoutItsSecret() throws IOException, InterruptedException {
+        for (String path : List.of(
+                "/v1/query?all=%s",
+                "/v1/query?any=cards&any=%s",
+                "/v1/query?all=cards&where=zone=%s",
+                "/v1/services/%s",
+                "/v1/health/service/%s",
+                "/v1/health/service/cards?tag=%s",
+                "/v1/health/service/cards?node-meta=key:%s",
+                "/eureka/apps/%s",
+                "/eureka/vips/%s")) {
+            get(path.formatted(TOKEN));
+            shown.removeLast(); // only its sender sees a response
+        }
+        try (RegistryClient client =
+                RegistryClient.connect(config(node.address()).withToken(TOKEN))) {
+            catchThrowable(() -> client.semanticDiscover(TOKEN));
+            catchThrowable(() -> client.semanticDiscover("https://shop.example/" + TOKEN));
+        }
+
+        assertThat(withToken(node.address()).run("callers").out()).contains("--any cards --any tgb_abcde23456_...");
+    }
+
+    @Test
+    void tokenAsACallerOrAnArgumentIsNotRecorded() {
+        succeed(withToken(node.address()).with("TAGBAHN_CALLER", TOKEN).run("discover", "--name", "cards"));
+        succeed(withToken(node.address()).with("TAGBAHN_CALLER", TOKEN).run("namespace", "create", "team"));
+        try (RegistryClient client =
+                RegistryClient.connect(config(node.address()).withToken(TOKEN))) {
+            failure(() -> client.ontologies().remove(new Iri("urn:" + TOKEN)));
+        }
+
+        assertThat(withToken(node.address()).run("callers").out()).contains("tgb_abcde23456_...");
+    }
+
+    @Test
+    void tokenIsNotRegisteredAsANameOrATag() {
+        for (String options : List.of("--name %s", "--name cards --id %s", "--name cards --tag %s")) {
+            String command = "register --once --address 127.0.0.1:9001 " + options.formatted(TOKEN);
+
+            assertThat(withToken(node.address()).run(command.split(" ")).err())
+                    .as(options)
+                    .contains("contains a token");
         }
     }
 

@@ -58,6 +58,9 @@ public record CallContext(
             throw new InvalidArgument("attempt", "must be at least 0, got " + attempt);
         }
         caller.ifPresent(text -> Text.checked("caller", text, CALLER_BYTES_MAX));
+        if (caller.isPresent() && Secrets.hasToken(caller.get())) {
+            caller = caller.map(Secrets::redact); // records, logs and metrics show the name
+        }
         traceParent.ifPresent(text -> Text.checked("traceParent", text, TRACE_PARENT_BYTES_MAX));
         token.ifPresent(text -> Text.checked("token", text, TOKEN_BYTES_MAX));
     }

@@ -25,13 +25,18 @@ public final class Secrets {
         return text.contains(PREFIX) ? TOKEN.matcher(text).replaceAll("$1...") : text;
     }
 
+    /** Returns whether {@link #redact} would change a text. */
+    public static boolean hasToken(String text) {
+        return text.contains(PREFIX) && TOKEN.matcher(text).find();
+    }
+
     /**
      * Refuses a token in place of a file name, because the exceptions of the file system would quote it.
      *
      * @throws InvalidArgument if the path contains a token
      */
     public static void checkFileName(String field, Path file) {
-        if (TOKEN.matcher(file.toString()).find()) {
+        if (hasToken(file.toString())) {
             throw new InvalidArgument(field, "must be the name of a file, but is a token");
         }
     }

@@ -311,7 +311,8 @@ public final class CallerLog {
     }
 
     /** Adds a row if there is room. Otherwise it returns one that is not in the log. */
-    private Row add(Row key, long lastSeenMillis, boolean isMiss) {
+    private Row add(Row asked, long lastSeenMillis, boolean isMiss) {
+        Row key = asked.redacted();
         Namespace namespace = key.topic.namespace;
         boolean hasNeverFound = isMiss
                 && !(parts.get(key.topic) instanceof Topic known

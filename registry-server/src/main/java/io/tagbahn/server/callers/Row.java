@@ -43,6 +43,21 @@ final class Row implements Comparable<Row> {
         this.firstSeenMillis = firstSeenMillis;
     }
 
+    /** Returns this key, or a copy if its query has a token. Only a new row needs that search, and such a key never has a row. */
+    Row redacted() {
+        RecordedQuery shown = RedactedQuery.of(query());
+        if (shown.equals(query())) {
+            return this;
+        }
+        Row copy = new Row(caller, new Topic(topic.namespace, topic.fallback, shown.key()), network, firstSeenMillis);
+        copy.topic.found(topic.found());
+        copy.topic.foundMillis = topic.foundMillis;
+        copy.outcome = outcome;
+        copy.family = family;
+        copy.report(shown);
+        return copy;
+    }
+
     /** Racing threads may leave the time a moment behind, which is cheaper than making them agree. */
     void seen(long nowMillis) {
         if (nowMillis > lastSeenMillis) {

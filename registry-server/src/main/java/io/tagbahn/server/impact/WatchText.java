@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.impact;
 
+import io.tagbahn.model.Secrets;
 import io.tagbahn.model.Where;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.watch.WatchTarget;
@@ -35,6 +36,7 @@ final class WatchText {
             WatchTarget.Entries exact = (WatchTarget.Entries) target;
             text = "tags" + exact.entries() + conditions(exact.where());
         }
+        text = Secrets.redact(text);
         return text.codePointCount(0, text.length()) <= QUERY_CHARS_MAX
                 ? text
                 : text.substring(0, text.offsetByCodePoints(0, QUERY_CHARS_MAX)) + "…";

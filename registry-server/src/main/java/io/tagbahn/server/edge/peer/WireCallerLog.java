@@ -5,6 +5,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Origin;
 import io.tagbahn.model.Origin.Family;
+import io.tagbahn.model.Secrets;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
@@ -15,6 +16,7 @@ import io.tagbahn.server.callers.Ledger;
 import io.tagbahn.server.callers.LookupOutcome;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
+import io.tagbahn.server.callers.RedactedQuery;
 import io.tagbahn.server.callers.RowSelection;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.thrift.peer.LookupConsulFilter;
@@ -183,7 +185,7 @@ public final class WireCallerLog {
 
     private static RecordedLookup fromWire(LookupRow wire, Namespace namespace) {
         CallerIdentity caller = new CallerIdentity(
-                wire.getName().isEmpty() ? "" : wire.getName(),
+                wire.getName().isEmpty() ? "" : Secrets.redact(wire.getName()),
                 wire.isInferred(),
                 address(wire.getAddress()),
                 wire.getTokenId().intern(),
@@ -194,7 +196,7 @@ public final class WireCallerLog {
                 wire.getMeaningSince() == 0 ? MeaningSince.EVER : new MeaningSince(wire.getMeaningSince()));
         return new RecordedLookup(
                 caller,
-                fromWire(wire.getQuestion()),
+                RedactedQuery.of(fromWire(wire.getQuestion())),
                 wire.getNetwork(),
                 wire.getFirstSeenMillis(),
                 wire.getLastSeenMillis(),

@@ -3,6 +3,7 @@ package io.tagbahn.server.service.gateway;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.ChangeOptions;
+import io.tagbahn.model.Secrets;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Principal;
@@ -91,6 +92,7 @@ public record AuditEntry(
         fields.put("outcome", outcome);
         error.ifPresent(message -> fields.put("error", message));
         StringBuilder json = new StringBuilder("{");
+        fields.replaceAll((name, value) -> Secrets.redact(value));
         fields.forEach((name, value) -> {
             json.append(json.length() == 1 ? "" : ",");
             quote(json, name);

@@ -10,6 +10,7 @@ import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.Registrant;
 import io.tagbahn.model.Scope;
+import io.tagbahn.model.Secrets;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Tag;
@@ -71,6 +72,11 @@ final class RegisterSteps {
     /** @param stored the present registration, which is read only for a limited token */
     CompletionStage<WriteResult> run(Optional<Change.RecordCopy> stored) {
         authorize(stored);
+        if (request.mode() != RegisterMode.REMOVE && registrant != Registrant.RESTORE) {
+            checkNoToken("serviceName", request.instance().serviceName().value());
+            checkNoToken("instanceId", request.instance().id().value());
+            request.tags().forEach(tag -> checkNoToken("serviceTags", tag.spelling()));
+        }
         Optional<OperatorOverride> override = findOverride();
         if (override.isEmpty()) {
             return write(stored);
@@ -88,6 +94,12 @@ final class RegisterSteps {
      */
     private void authorize(Optional<Change.RecordCopy> stored) {
         guard.check(caller, permissionToModify(request.instance().id(), stored).and(permissionToWrite(stored)));
+    }
+
+    private static void checkNoToken(String field, String text) {
+        if (Secrets.hasToken(text)) {
+            throw new InvalidArgument(field, "contains a token, which every reader would see; remove it");
+        }
     }
 
     static Permission permissionToModify(InstanceId id, Optional<Change.RecordCopy> known) {
