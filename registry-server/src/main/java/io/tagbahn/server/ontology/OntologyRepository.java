@@ -258,6 +258,21 @@ public final class OntologyRepository {
         });
     }
 
+    /** Returns a draft as it is, or compiles it again if the active documents have changed since. */
+    public CompletionStage<OntologyDraft> redraft(OntologyDraft draft) {
+        return submit(() -> {
+            if (draft.before().version().equals(active.closure().version())) {
+                return draft;
+            }
+            Ontology ontology = draft.ontology();
+            Collection<Ontology> after = active.ontologiesAfter(
+                            OntologyHead.removed(ontology.iri().value(), 0), Optional.of(ontology))
+                    .values();
+            return new OntologyDraft(
+                    ontology, draft.document(), draft.format(), active.closure(), compile(after, HeapBudget.forStored()));
+        });
+    }
+
     /** The active closure, and the one that removing an ontology would leave. */
     public record RemovalDraft(TermClosure before, TermClosure after) {}
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Conditional changes of the ontologies that reach different nodes at the same time. */
+/** Changes of the ontologies that reach different nodes at the same time. */
 final class RacingUploadsTest {
 
     private TestingCluster cluster;
@@ -116,6 +116,43 @@ final class RacingUploadsTest {
             matchWinners += ifMatch.contains(200) ? 1 : 0;
         }
         assertThat(List.of(safeWinners, matchWinners)).allMatch(winners -> winners > rounds / 2);
+    }
+
+    @Test
+    void ofTwoPlainUploadsThatTogetherStrandACallerOneIsRefused() {
+        String payment = "'https://shop.example/ns#payment'";
+        upload("shop", "payment:");
+        for (String service : List.of("cards", "wallets")) {
+            String body = "{'service':'" + service + "','host':'10.0.0.1','port':1,'leaseMillis':3600000}";
+            assertThat(nodes.get(0).put("/v1/instances/" + service, body).status())
+                    .isIn(200, 201);
+        }
+        for (int round = 0; round < 6; round++) {
+            if (round == 3) {
+                cluster.kill("n3");
+                nodes = List.of(nodes.get(0), nodes.get(1), nodes.get(0));
+            }
+            upload("left", "left: {is-a: " + payment + ", services: cards}");
+            upload("right", "right: {is-a: " + payment + ", services: wallets}");
+            await().until(() -> nodes.get(0).get("/v1/query?all=payment").status() == 200);
+
+            List<Integer> statuses = race(
+                    round,
+                    node -> put(node, "left", "", "left: {services: cards}"),
+                    node -> put(node, "right", "", "right: {services: wallets}"));
+
+            assertThat(statuses).as("round %d", round).containsExactlyInAnyOrder(200, 409);
+        }
+    }
+
+    @Test
+    void harmlessUploadsAtTheSameTimeBothSucceed() {
+        upload("shop", "payment:");
+        for (int round = 0; round < 3; round++) {
+            String concepts = "concept-" + round + ":";
+            assertThat(race(round, node -> put(node, "left", "", concepts), node -> put(node, "right", "", concepts)))
+                    .containsExactly(200, 200);
+        }
     }
 
     @Test

@@ -23,7 +23,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A lease on the right to make a conditional change of ontologies or instances, which a majority of the voters grants to one change at a time. Thread-safe.
+ * A lease on the right to change the ontologies, or to make a conditional change of instances, which a majority of the voters grants to one change at a time. Thread-safe.
  *
  * <p>It is a {@link GenerationClaim} on a fixed id. The holder renews the claim while it works, and
  * releases it by claiming it for no time. A lease can lapse, so a change counts only if it reached a majority while the lease was held.
@@ -38,6 +38,8 @@ public final class ChangeLock {
 
     /** No registration can have this generation, so an instance with the same id cannot block the lock. */
     private static final long GENERATION = Long.MAX_VALUE;
+
+    private static final String BUSY = "another change is in progress, so this one was not made; retry the call";
 
     private static final AtomicLong ATTEMPTS = new AtomicLong();
 
@@ -59,11 +61,31 @@ public final class ChangeLock {
      */
     static <T> CompletionStage<T> holding(
             ClusterContext context, long deadlineNanos, Function<ChangeLock, CompletionStage<T>> change) {
+        return acquireInTime(context, deadlineNanos).thenCompose(lock -> lock.runAndRelease(change));
+    }
+
+    /** Like {@link #holding}, but without a majority, the change runs without the lock. */
+    static <T> CompletionStage<T> holdingIfPossible(
+            ClusterContext context, long deadlineNanos, Function<Optional<ChangeLock>, CompletionStage<T>> change) {
+        if (!context.quorum().isReachable()) {
+            return change.apply(Optional.empty());
+        }
+        return acquireInTime(context, deadlineNanos)
+                .thenApply(Optional::of)
+                .exceptionallyCompose(error -> BUSY.equals(Futures.cause(error).getMessage())
+                        ? CompletableFuture.failedFuture(error)
+                        : CompletableFuture.completedFuture(Optional.empty()))
+                .thenCompose(lock ->
+                        lock.isPresent() ? lock.get().runAndRelease(_ -> change.apply(lock)) : change.apply(lock));
+    }
+
+    private <T> CompletionStage<T> runAndRelease(Function<ChangeLock, CompletionStage<T>> change) {
+        return CompletableFuture.completedStage(this).thenCompose(change).whenComplete((result, error) -> release());
+    }
+
+    private static CompletionStage<ChangeLock> acquireInTime(ClusterContext context, long deadlineNanos) {
         long nowNanos = context.nowNanos();
-        return MajorityWrite.unlessOutdated(context, () -> acquire(context, nowNanos + (deadlineNanos - nowNanos) / 2))
-                .thenCompose(lock -> CompletableFuture.completedStage(lock)
-                        .thenCompose(change)
-                        .whenComplete((result, error) -> lock.release()));
+        return MajorityWrite.unlessOutdated(context, () -> acquire(context, nowNanos + (deadlineNanos - nowNanos) / 2));
     }
 
     private static CompletionStage<ChangeLock> acquire(ClusterContext context, long untilNanos) {
@@ -81,9 +103,7 @@ public final class ChangeLock {
                         return CompletableFuture.failedFuture(error);
                     }
                     if (context.nowNanos() - untilNanos >= 0) {
-                        throw new NotReady(
-                                "another conditional change is in progress, so this one was not made; retry the call",
-                                Optional.of(MajorityWrite.RETRY_AFTER));
+                        throw new NotReady(BUSY, Optional.of(MajorityWrite.RETRY_AFTER));
                     }
                     CompletableFuture<Boolean> paused = new CompletableFuture<>();
                     context.timer().after(RETRY, () -> paused.complete(true));

@@ -36,6 +36,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -254,6 +255,16 @@ public final class OntologyReplicator implements OntologyPeer {
                     checkAcceptsChanges();
                     return change.apply(lock);
                 }));
+    }
+
+    /** Like {@link #exclusively} while a majority responds. Otherwise the change is made with what this node knows. */
+    public <T> CompletionStage<T> exclusivelyIfPossible(Supplier<CompletionStage<T>> change, long deadlineNanos) {
+        return ChangeLock.holdingIfPossible(
+                context,
+                deadlineNanos,
+                lock -> lock.isEmpty()
+                        ? change.get()
+                        : sync.pullFromMajority().exceptionally(error -> null).thenCompose(pulled -> change.get()));
     }
 
     /** Returns the history of concepts, as much of it as fits into a message. */

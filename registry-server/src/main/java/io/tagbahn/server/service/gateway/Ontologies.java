@@ -53,6 +53,11 @@ public final class Ontologies {
                 held -> change.apply(new Ontologies(replicator, author, Optional.of(held))), deadlineNanos);
     }
 
+    /** See {@link OntologyReplicator#exclusivelyIfPossible}. */
+    public <T> CompletionStage<T> exclusivelyIfPossible(Supplier<CompletionStage<T>> change, long deadlineNanos) {
+        return replicator.exclusivelyIfPossible(change, deadlineNanos);
+    }
+
     /** See {@link ChangeLock#checkHeld}. Only a change that runs {@link #exclusively} may call it. */
     public void checkLockHeld() {
         lock.orElseThrow().checkHeld();

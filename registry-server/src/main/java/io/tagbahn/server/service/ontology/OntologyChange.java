@@ -81,10 +81,15 @@ final class OntologyChange {
                 })
                 .thenCompose(draft -> new OntologyReview(allNamespaces, repository, draft, guard, deadlineNanos)
                         .review(options.dryRun())
-                        .thenCompose(review -> inTurn(locked -> locked.impact(
-                                        draft.before(), draft.after(), Optional.of(draft), allNamespaces)
-                                .thenCompose(assessment ->
-                                        locked.conclude(draft, review, withLostLines(draft, assessment))))));
+                        .thenCompose(review -> inTurn(locked -> repository
+                                .redraft(draft)
+                                .thenCompose(current -> locked.assessAndPut(current, review, allNamespaces)))));
+    }
+
+    private CompletionStage<ChangeResult> assessAndPut(
+            OntologyDraft draft, OntologyReview.Review review, AllNamespaces allNamespaces) {
+        return impact(draft.before(), draft.after(), Optional.of(draft), allNamespaces)
+                .thenCompose(assessment -> conclude(draft, review, withLostLines(draft, assessment)));
     }
 
     /** A document whose line breaks were dropped on its way has lost all that follows its first comment. */
@@ -107,10 +112,16 @@ final class OntologyChange {
         return ontologies.repository();
     }
 
-    /** Runs the check and the write of a conditional change under the lock, so that no other one comes between them. */
+    /**
+     * Runs the check and the write under the lock, so that no other change comes between them. Only a conditional change
+     * needs a majority for that, and a forced one waits for nobody.
+     */
     private <T> CompletionStage<T> inTurn(Function<OntologyChange, CompletionStage<T>> steps) {
-        if (options.dryRun() || (!options.ifSafe() && condition.equals(Condition.NONE))) {
+        if (options.dryRun()) {
             return steps.apply(this);
+        }
+        if (!options.ifSafe() && condition.equals(Condition.NONE)) {
+            return force ? steps.apply(this) : ontologies.exclusivelyIfPossible(() -> steps.apply(this), deadlineNanos);
         }
         return ontologies.exclusively(
                 locked -> steps.apply(new OntologyChange(

@@ -114,6 +114,14 @@ class OntologyServiceTest {
         nanos.addAndGet(time.toNanos());
     }
 
+    /** A change that finds the lock taken waits on a timer before it asks again. */
+    private void awaitTurn(CompletionStage<?> change) {
+        Awaitility.await().until(() -> {
+            List.copyOf(timers).stream().filter(timers::remove).forEach(Runnable::run);
+            return change.toCompletableFuture().isDone();
+        });
+    }
+
     private static <T> T get(CompletionStage<T> stage) throws Exception {
         return stage.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
@@ -131,11 +139,7 @@ class OntologyServiceTest {
         CompletionStage<OntologyReceipt> second = put(IRI, "c", Optional::isEmpty);
 
         held.complete(null);
-        // The second change waits on a timer before it asks for the lock again.
-        Awaitility.await().until(() -> {
-            List.copyOf(timers).stream().filter(timers::remove).forEach(Runnable::run);
-            return second.toCompletableFuture().isDone();
-        });
+        awaitTurn(second);
 
         assertThat(failure(second)).isInstanceOf(StaleGeneration.class);
         assertThat(get(service.list(CallContext.NONE)))
@@ -169,6 +173,7 @@ class OntologyServiceTest {
         CompletionStage<OntologyReceipt> other = put(IRI, "b");
         held.complete(null);
         long before = get(one).info().version();
+        awaitTurn(other);
         OntologyReceipt last = get(other);
         assertThat(last.info().version()).isEqualTo(before + 1);
         assertThat(meaning.repository().active().head(IRI.value()).orElseThrow().contentHash())
@@ -186,6 +191,7 @@ class OntologyServiceTest {
                 });
         held.complete(null);
         get(one);
+        awaitTurn(two);
         get(two);
         assertThat(get(put(new Iri("http://example.org/q"), "a")).info().triples())
                 .isEqualTo(1);
