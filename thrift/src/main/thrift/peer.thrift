@@ -70,6 +70,8 @@ struct FullStore {
   4: optional list<string> alsoFor
   /** Whether restores and shrunk services may still use the node's room for copies. */
   5: optional bool hasCopyRoom
+  /** The part of that room that is left, between 0 and 1. */
+  6: optional double copyRoomLeft
 }
 
 /** The status of the responding node. */
@@ -744,8 +746,12 @@ service Peer {
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
-  /** Returns true if a service whose name the node owns is smaller than it has been in the last hour. */
-  bool mayRegain(1: required Caller caller, 2: required string namespaceName, 3: required string serviceName)
+  /**
+   * Returns true if a service whose name the node owns is smaller than it has been in the last hour, and has not taken its
+   * share of the room for copies. `roomUsed` is the largest part of that room that any node has used, between 0 and 1.
+   */
+  bool mayRegain(1: required Caller caller, 2: required string namespaceName, 3: required string serviceName,
+                 4: double roomUsed)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 

@@ -14,6 +14,7 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -71,6 +72,37 @@ final class ReturnToFullNodeTest {
             Registration restarted = after.register(instance("catalog", 1), tags);
             restarted.deregister();
             after.register(instance("catalog", 2), tags);
+        }
+    }
+
+    /** Registers instances of a service until one is refused, and returns the others. */
+    private List<Registration> grow(RegistryClient client, String service) {
+        List<Registration> accepted = new ArrayList<>();
+        try {
+            while (true) {
+                accepted.add(client.register(instance(service, next++), List.of()));
+            }
+        } catch (Overloaded e) {
+            assertThat(e).hasMessageContaining("the registry is full");
+            return accepted;
+        }
+    }
+
+    @Test
+    void largeServiceThatReturnsLeavesRoomForTheDeploysOfOthers(@TempDir Path folder) {
+        try (TestingNode node = TestingNode.start(folder, Map.of("limits.instances", "128"));
+                RegistryClient client = connect(node, "default")) {
+            Registration cards = client.register(instance("cards", next++), List.of());
+            grow(client, "large").forEach(Registration::deregister);
+            grow(client, "runaway");
+
+            assertThat(grow(client, "large")).as("of the room for 32 copies").hasSizeGreaterThanOrEqualTo(28);
+
+            for (int deploy = 0; deploy < 10; deploy++) {
+                cards.deregister();
+                grow(client, "large");
+                cards = client.register(instance("cards", next++), List.of());
+            }
         }
     }
 

@@ -15,13 +15,17 @@ import java.util.Optional;
  * The report of a node whose registrations have reached {@code limits.bytes}.
  *
  * @param onlyFor the namespaces that may add nothing, starting with the one that has grown most; empty if none may
- * @param hasCopyRoom whether the writes that may use the room for copies still fit
+ * @param copyRoomLeft the part of the room for copies that restores and shrunk services may still use, between 0 and 1
  */
-public record FullStore(long bytesMax, long heapBytes, List<Namespace> onlyFor, boolean hasCopyRoom) {
+public record FullStore(long bytesMax, long heapBytes, List<Namespace> onlyFor, double copyRoomLeft) {
+
+    public boolean hasCopyRoom() {
+        return copyRoomLeft > 0;
+    }
 
     public boolean refuses(RegisterCommand command) {
         return command.usesCopyRoom()
-                ? !hasCopyRoom
+                ? !hasCopyRoom()
                 : onlyFor.isEmpty()
                         || onlyFor.contains(
                                 StoreKeys.namespace(command.instance().id()));

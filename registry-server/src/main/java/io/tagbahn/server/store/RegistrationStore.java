@@ -208,8 +208,8 @@ public final class RegistrationStore {
     }
 
     /** See {@link ShrunkServices#mayRegain}. */
-    public boolean mayRegain(Namespace namespace, ServiceName service) {
-        return state.capacity.shrunk.mayRegain(namespace, service);
+    public boolean mayRegain(Namespace namespace, ServiceName service, double roomElsewhere) {
+        return state.capacity.shrunk.mayRegain(namespace, service, roomElsewhere);
     }
 
     public StoreMemory memory() {

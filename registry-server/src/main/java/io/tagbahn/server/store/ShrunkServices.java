@@ -11,12 +11,16 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.DoubleSupplier;
 
 /**
  * The services that are smaller than they have been in the last hour, and so may grow on a full node. Writer only.
  *
  * <p>Only the owners of a service's name see all its instances, so only their answers count. A service at its full size takes no
  * memory here. When there are too many others, the namespace that has most forgets the one that has been unchanged longest.
+ *
+ * <p>A service stops when only a reserve of the room for copies is left, so that the others can still replace their instances. One
+ * that finds less than twice the reserve may take half of what it finds. The room is measured as a fraction between 0 and 1.
  */
 final class ShrunkServices {
 
@@ -26,6 +30,9 @@ final class ShrunkServices {
     /** The size of an entry. Counting entries instead of their characters keeps a write's cost constant. */
     private static final int ENTRY_SIZE = 200;
 
+    /** The part of the room for copies that one service leaves to the others. */
+    private static final double RESERVE = 1.0 / 8;
+
     /** How far a service is below its greatest size. Negative if concurrent writes have taken it beyond. */
     private static final class Shortfall {
         private long inThisPeriod;
@@ -33,12 +40,19 @@ final class ShrunkServices {
         private boolean isRegaining;
         private long permittedNanos;
 
+        /** The room that the service must leave. */
+        private float floor;
+
+        /** Whether the floor takes account of the room that the service found when it began to return. */
+        private boolean hasReturned;
+
         long amount() {
             return Math.max(inThisPeriod, inLastPeriod);
         }
     }
 
     private final int servicesMax;
+    private final DoubleSupplier roomLeft;
 
     /** By namespace and by the hash of the service's name. */
     private final Map<Namespace, Map<Long, Shortfall>> shortfalls = new HashMap<>();
@@ -46,8 +60,10 @@ final class ShrunkServices {
     private int count;
     private long nowNanos;
 
-    ShrunkServices(int servicesMax) {
+    /** @param roomLeft supplies the unused part of this node's room for copies */
+    ShrunkServices(int servicesMax, DoubleSupplier roomLeft) {
         this.servicesMax = servicesMax;
+        this.roomLeft = roomLeft;
     }
 
     /** Returns an instance's share of its service's size. It does not depend on whether this node is a home of the id. */
@@ -76,6 +92,11 @@ final class ShrunkServices {
                     .computeIfAbsent(namespace, first -> new LinkedHashMap<>(4, 0.75f, true))
                     .put(key, shortfall);
             count++;
+        }
+        if (amount < 0 && shortfall.amount() <= 0) {
+            // The room that a service frees from now on lies above its floor, so it can take all of that back.
+            shortfall.floor = (float) Math.min(RESERVE, roomLeft.getAsDouble() / 2);
+            shortfall.hasReturned = false;
         }
         shortfall.inThisPeriod -= amount;
         shortfall.inLastPeriod -= amount;
@@ -111,10 +132,23 @@ final class ShrunkServices {
         }
     }
 
-    /** Returns true if the service is below its size. The write that it makes next may be larger than the difference. */
-    boolean mayRegain(Namespace namespace, ServiceName service) {
+    /**
+     * Returns true if the service is below its size, and has not taken its share of the room. The write that it makes next may be
+     * larger than the difference.
+     *
+     * @param roomElsewhere the least room that another node has left
+     */
+    boolean mayRegain(Namespace namespace, ServiceName service, double roomElsewhere) {
         Shortfall shortfall = servicesOf(namespace).get(ContentHash.of(service.value()));
         if (shortfall == null || shortfall.amount() <= 0) {
+            return false;
+        }
+        double room = Math.min(roomLeft.getAsDouble(), roomElsewhere);
+        if (!shortfall.hasReturned) {
+            shortfall.floor = (float) Math.min(shortfall.floor, room / 2);
+            shortfall.hasReturned = true;
+        }
+        if (room < shortfall.floor) {
             return false;
         }
         shortfall.isRegaining = true;

@@ -20,7 +20,7 @@ final class StoreCapacity {
     /** Growth is remembered for at least one such period, and at most two. */
     private static final Duration PERIOD = Duration.ofHours(1);
 
-    /** A shrunk service takes about 110 bytes, so all of them take less than 3% of the limit. */
+    /** A shrunk service takes about 120 bytes, so all of them take less than 3% of the limit. */
     private static final int BYTES_PER_SHRUNK_SERVICE = 4_096;
 
     private static final int SHRUNK_SERVICES_MIN = 1_000;
@@ -48,8 +48,24 @@ final class StoreCapacity {
         this.memory = memory;
         this.postings = postings;
         this.persistent = persistent;
-        this.shrunk = new ShrunkServices((int) Math.max(
-                SHRUNK_SERVICES_MIN, Math.min(SHRUNK_SERVICES_MAX, memory.bytesMax() / BYTES_PER_SHRUNK_SERVICE)));
+        this.shrunk = new ShrunkServices(
+                (int) Math.max(
+                        SHRUNK_SERVICES_MIN,
+                        Math.min(SHRUNK_SERVICES_MAX, memory.bytesMax() / BYTES_PER_SHRUNK_SERVICE)),
+                this::copyRoomLeft);
+    }
+
+    /** Returns the unused part of the room for copies, under the limit that leaves least. */
+    private double copyRoomLeft() {
+        return Math.min(
+                memory.copyRoomLeft(),
+                Math.min(
+                        copyRoomLeft(instanceLimit, limits.instancesMax()),
+                        copyRoomLeft(entryLimit, limits.entriesMax())));
+    }
+
+    private static double copyRoomLeft(SharedLimit limit, long max) {
+        return StoreMemory.partLeft(limit.total(), max, max + max / 4);
     }
 
     void tick(Now now) {

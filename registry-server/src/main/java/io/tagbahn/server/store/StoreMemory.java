@@ -129,6 +129,16 @@ public final class StoreMemory {
         return copyBytesMax - (copyBytesMax - bytesMax()) / COPIES_ONLY_DIVISOR + checkBytes;
     }
 
+    /** Returns the unused part of the room that {@link Writer#RETURNING} has beyond the limit. */
+    double copyRoomLeft() {
+        return partLeft(usedBytes(), bytesMax(), returningBytesMax());
+    }
+
+    /** Returns which part of a range lies above the used amount, between 0 and 1. */
+    static double partLeft(long used, long start, long end) {
+        return Math.clamp((end - used) / Math.max(1.0, end - start), 0, 1);
+    }
+
     /** See {@link SharedLimit#age}. */
     void age() {
         bytes.age();
@@ -154,6 +164,6 @@ public final class StoreMemory {
     }
 
     private FullStore report(List<Namespace> onlyFor) {
-        return new FullStore(limits.bytesMax(), limits.heapBytes(), onlyFor, usedBytes() < returningBytesMax());
+        return new FullStore(limits.bytesMax(), limits.heapBytes(), onlyFor, copyRoomLeft());
     }
 }

@@ -16,7 +16,8 @@ class ShrunkServicesTest {
 
     private static final Namespace STAGING = new Namespace("staging");
 
-    private final ShrunkServices shrunk = new ShrunkServices(10);
+    private double roomLeft = 1;
+    private final ShrunkServices shrunk = new ShrunkServices(10, () -> roomLeft);
 
     private void add(Namespace namespace, String service, long amount) {
         shrunk.add(
@@ -25,7 +26,7 @@ class ShrunkServicesTest {
     }
 
     private boolean mayRegain(Namespace namespace, String service) {
-        return shrunk.mayRegain(namespace, new ServiceName(service));
+        return shrunk.mayRegain(namespace, new ServiceName(service), 1);
     }
 
     @Test
@@ -50,6 +51,33 @@ class ShrunkServicesTest {
         add(STAGING, "leak", -100);
 
         assertThat(mayRegain(STAGING, "leak")).isFalse();
+    }
+
+    @Test
+    void serviceLeavesAnEighthOfTheFullestNodesRoomAndTheNextOneHalfOfThat() {
+        add(STAGING, "large", -1_000);
+        add(STAGING, "cards", -100);
+        ServiceName large = new ServiceName("large");
+        ServiceName cards = new ServiceName("cards");
+
+        assertThat(shrunk.mayRegain(STAGING, large, 1)).isTrue();
+        assertThat(shrunk.mayRegain(STAGING, large, 0.13)).isTrue();
+        assertThat(shrunk.mayRegain(STAGING, large, 0.12)).isFalse();
+        assertThat(shrunk.mayRegain(STAGING, cards, 0.12)).isTrue();
+        assertThat(shrunk.mayRegain(STAGING, cards, 0.07)).isTrue();
+        assertThat(shrunk.mayRegain(STAGING, cards, 0.05)).isFalse();
+    }
+
+    @Test
+    void serviceTakesBackAllThatItHasFreedOnANodeWithoutRoom() {
+        roomLeft = 0;
+        add(STAGING, "cards", -100);
+        roomLeft = 0.2;
+        assertThat(mayRegain(STAGING, "cards")).isTrue();
+        add(STAGING, "cards", 90);
+        roomLeft = 0.02;
+
+        assertThat(mayRegain(STAGING, "cards")).isTrue();
     }
 
     @Test

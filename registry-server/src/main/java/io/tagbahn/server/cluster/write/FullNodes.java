@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -45,8 +46,8 @@ final class FullNodes {
 
     private final ClusterContext context;
 
-    /** The nodes whose last response said that they are full. */
-    private final Set<String> reported = ConcurrentHashMap.newKeySet();
+    /** The nodes whose last response said that they are full, with that report. */
+    private final Map<String, FullStore> reported = new ConcurrentHashMap<>();
 
     private final AtomicBoolean isSurveying = new AtomicBoolean();
 
@@ -56,7 +57,7 @@ final class FullNodes {
 
     void heard(String node, ReplicaStatus status) {
         if (status.full().isPresent()) {
-            reported.add(node);
+            reported.put(node, status.full().get());
         } else {
             reported.remove(node);
         }
@@ -77,9 +78,13 @@ final class FullNodes {
     /** One owner is enough, because the others may have restarted or taken over the name since the service shrank. */
     private CompletionStage<Boolean> mayRegain(Instance instance, long deadlineNanos) {
         Namespace namespace = StoreKeys.namespace(instance.id());
+        double roomLeft = reported.values().stream()
+                .mapToDouble(FullStore::copyRoomLeft)
+                .min()
+                .orElse(1);
         return Responses.of(
                         responsive(context.view().owners(StoreKeys.nameEntry(instance))),
-                        owner -> owner.mayRegain(namespace, instance.serviceName(), deadlineNanos))
+                        owner -> owner.mayRegain(namespace, instance.serviceName(), roomLeft, deadlineNanos))
                 .thenApply(responses -> responses.containsValue(true));
     }
 
@@ -111,8 +116,8 @@ final class FullNodes {
     private CompletionStage<Void> check(
             RegisterCommand command, boolean persistent, Set<String> reached, long deadlineNanos) {
         InstanceId id = command.instance().id();
-        reported.retainAll(context.view().reachable().keySet());
-        return ask(reported.stream().filter(reached::contains).toList(), context.readDeadline(deadlineNanos))
+        reported.keySet().retainAll(context.view().reachable().keySet());
+        return ask(reported.keySet().stream().filter(reached::contains).toList(), context.readDeadline(deadlineNanos))
                 .thenCompose(reports -> reports.stream()
                         .filter(full -> full.refuses(command))
                         .findFirst()
