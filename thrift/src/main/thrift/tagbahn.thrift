@@ -806,6 +806,13 @@ struct ReportedSelection {
   7: required list<string> terms
   /** A Bloom filter of the descriptions that the caller has read, of at most 512 words. Empty if it reads none. */
   8: required list<i64> judged
+  /**
+   * A row of the selector matches all triple patterns of at least one of these lists, such as `?provider <urn:via> ?1`.
+   * `$1` is a variable whose value the query tests. At most 100 lists and patterns, and 4 KiB. Absent if they are unknown.
+   */
+  9: optional list<list<string>> patterns
+  /** Whether a row needs no statements other than those that match `patterns`. Default false. */
+  10: optional bool patternsComplete
 }
 
 struct ReportSelectionQuery {

@@ -42,6 +42,7 @@ final class HarmfulChangeTest {
     private static final String ONTOLOGY = """
             :payment a owl:Class . :card a owl:Class . :wallet a owl:Class . :premium a owl:Class . :unused a owl:Class .
             :card rdfs:subClassOf :payment . :wallet rdfs:subClassOf :payment . :card rdfs:subClassOf :premium .
+            :cardFee rdfs:subPropertyOf :fee . :bankOf owl:inverseOf :via . :Euro owl:sameAs :EUR . :bank :in :EU .
             # more
             """;
 
@@ -83,6 +84,16 @@ final class HarmfulChangeTest {
             ?provider a :payment OPTIONAL { ?provider a :premium } | :card rdfs:subClassOf :premium . | |
             { ?provider a :premium } UNION { ?provider a :unused } | subClassOf :premium | subClassOf :unused |
             { ?provider a :premium } UNION { ?provider a :unused } | :unused a owl:Class . | | is removed, but is still used by the query
+            ?provider :fee ?fee FILTER (?fee<2)              | :cardFee rdfs:subPropertyOf :fee . | | loses its last host
+            ?provider :fee ?fee                              | :cardFee rdfs:subPropertyOf :fee . | |
+            ?provider :fee ?fee FILTER (?fee<2)              | subPropertyOf :fee | subPropertyOf :cost . :cost rdfs:subPropertyOf :fee |
+            ?provider :fee ?fee FILTER (?fee<2)              | :cardFee rdfs:sub  | :walletFee rdfs:sub |
+            ?provider a :card OPTIONAL { ?provider :fee ?fee } | :cardFee rdfs:subPropertyOf :fee . | |
+            ?bank :bankOf ?provider                          | :bankOf owl:inverseOf :via . | | loses its last host
+            ?provider :accepts :EUR                          | :Euro owl:sameAs :EUR .      | | loses its last host
+            ?provider :via/:in :EU                           | :bank :in :EU .              | | loses its last host
+            ?provider :via ?bank FILTER EXISTS { ?bank :in :EU } | :bank :in :EU | :other :in :EU | loses its last host
+            ?provider :via/:in :EU                           | :bank :in :EU | :renamed :in :EU ; owl:sameAs :bank |
             """)
     void uploadIsRefusedOnlyIfItIsKnownToDoHarm(String query, String from, @Nullable String to, @Nullable String harm)
             throws IOException {
@@ -121,6 +132,18 @@ final class HarmfulChangeTest {
     }
 
     @Test
+    void axiomIsRemovedOnceAnotherDescriptionDoesWithoutIt() throws IOException {
+        open();
+        ask("?provider :fee ?fee FILTER (?fee<2)");
+        Path next = Files.writeString(folder.resolve("next.ttl"), prefixes() + ":acme a :card ; :fee 1 .");
+        succeed(
+                "register --once --ttl 1h --address 10.0.0.1:2 --name " + shop + "-acme --description",
+                next.toString());
+
+        succeed("ontology put", write(ONTOLOGY.replace(":cardFee rdfs:subPropertyOf :fee .", "")));
+    }
+
+    @Test
     void conceptIsRenamedWithItsFormerName() throws IOException {
         String taxonomy = "ontology: " + iri + "\nprefix: " + shop + "\nconcepts:\n  %s\n";
         Path file = folder.resolve("taxonomy.yaml");
@@ -129,6 +152,9 @@ final class HarmfulChangeTest {
                 Files.writeString(file, taxonomy.formatted("mail: {}")).toString());
         succeed("register --once --ttl 1h --address 10.0.0.1:1 --name letters --concept " + shop + ":mail");
         ask("mail");
+        Path provider = Files.writeString(folder.resolve("provider.ttl"), prefixes() + ":courier a :mail .");
+        succeed("register --once --ttl 1h --address 10.0.0.1:1 --name courier --description", provider.toString());
+        ask("?provider a :mail");
 
         Files.writeString(file, taxonomy.formatted("post: {}"));
         assertThat(run("ontology put", file.toString()).out()).contains(", refused", "under 'was'");
@@ -187,7 +213,8 @@ final class HarmfulChangeTest {
 
     private void open() throws IOException {
         succeed("ontology put", write(ONTOLOGY));
-        for (String provider : List.of("acme a :card ; :fee 1", "purse a :wallet ; :fee 3")) {
+        for (String provider : List.of(
+                "acme a :card ; :cardFee 1 ; :via :bank ; :accepts :Euro", "purse a :wallet ; :fee 3 ; :walletFee 1")) {
             Path file = Files.writeString(folder.resolve("provider.ttl"), prefixes() + ":" + provider + " .");
             String name = shop + "-" + provider.split(" ", 2)[0];
             succeed("register --once --ttl 1h --address 10.0.0.1:1 --name " + name + " --description", file.toString());

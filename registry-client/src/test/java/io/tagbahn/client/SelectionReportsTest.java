@@ -156,6 +156,32 @@ final class SelectionReportsTest {
     }
 
     @Test
+    void reportWithoutPatternsProtectsTheHostWhoseFactItMayRead() {
+        Registration acme = deployPlain(1, TestShop.fact(":acme :via :bank"));
+        Registration bank = deployFact("bank", ":bank :in :EU");
+        Registration unrelated = deployFact("other", ":other :in :EU");
+        var question = new SelectionReport.Question(1, 1, "--sparql eu.rq", "", Optional.empty());
+        List<String> selected = List.of(
+                io.tagbahn.model.Tag.parse(TestShop.fact(":acme a :card")).spelling());
+        report(
+                new SelectionReport(
+                        question,
+                        selected,
+                        List.of(NS + "via", NS + "in", NS + "EU"),
+                        JudgedDescriptions.of(List.of())),
+                Duration.ZERO);
+
+        assertThat(doubts(bank)).contains("checkout may lose its last host");
+        assertThat(drain(unrelated).isSafe()).isTrue();
+        assertThat(drain(acme).isSafe()).isFalse();
+    }
+
+    private Registration deployFact(String service, String fact) {
+        return operator.register(
+                SimulatedClient.instance(service, 9), List.of(io.tagbahn.model.Tag.parse(TestShop.fact(fact))));
+    }
+
+    @Test
     void lastHostThatChangedItsDescriptionSinceTheReportIsADoubt() {
         Registration first = deploy("acme", 1, 1);
         runJob(0, index -> index.discover(FAST_PAYMENT));
@@ -449,7 +475,10 @@ final class SelectionReportsTest {
                 .map(OwnedIri::description)
                 .distinct()
                 .toList();
-        var report = new SelectionReport(question, selected, List.of(), JudgedDescriptions.of(descriptions));
+        report(new SelectionReport(question, selected, List.of(), JudgedDescriptions.of(descriptions)), idle);
+    }
+
+    private void report(SelectionReport report, Duration idle) {
         var delivery =
                 new SelectionReport.Delivery(report, List.of(new ServiceName("acme")), idle, OptionalLong.empty());
         try (RegistryClient client = connect(0)) {

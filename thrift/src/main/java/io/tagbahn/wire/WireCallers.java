@@ -12,6 +12,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.internal.SelectionReport;
 import io.tagbahn.semantics.internal.description.JudgedDescriptions;
+import io.tagbahn.semantics.internal.description.ReportedPatterns;
 import io.tagbahn.thrift.CallerInfo;
 import io.tagbahn.thrift.CallersResult;
 import io.tagbahn.thrift.ReportSelectionQuery;
@@ -105,7 +106,7 @@ public final class WireCallers {
 
     public static ReportedSelection toWire(SelectionReport report) {
         SelectionReport.Question question = report.question();
-        return new ReportedSelection(
+        ReportedSelection wire = new ReportedSelection(
                         question.id(),
                         question.valuesId(),
                         question.text(),
@@ -114,6 +115,10 @@ public final class WireCallers {
                         report.terms(),
                         report.judged().words())
                 .setSemantic(question.concept().map(WireSemantics::toWire).orElse(null));
+        ReportedPatterns patterns = report.patterns();
+        return patterns.equals(ReportedPatterns.UNKNOWN)
+                ? wire
+                : wire.setPatterns(patterns.alternatives()).setPatternsComplete(patterns.isComplete());
     }
 
     /** Reads a report from a client, a peer or the disk, and drops the values that a node must not keep. */
@@ -122,7 +127,13 @@ public final class WireCallers {
         var question = new SelectionReport.Question(
                 wire.getQuestionId(), wire.getValuesId(), wire.getQuestion(), wire.getBoundValues(), concept);
         SelectionReport report = new SelectionReport(
-                question, wire.getTags(), wire.getTerms(), new JudgedDescriptions(wire.getJudged()));
+                question,
+                wire.getTags(),
+                wire.getTerms(),
+                new JudgedDescriptions(wire.getJudged()),
+                wire.isSetPatterns()
+                        ? new ReportedPatterns(wire.getPatterns(), wire.isPatternsComplete())
+                        : ReportedPatterns.UNKNOWN);
         try {
             report.asLookup(); // the record of callers is saved with it
         } catch (InvalidArgument | InvalidServiceName e) {

@@ -10,7 +10,7 @@ import java.util.Set;
 /** Lists the query terms that an advertised tag or term matches under a closure, in N-Triples syntax. */
 record AnsweredTerms(TermClosure closure) {
 
-    private static final String EXCHANGED = " (exchanged)";
+    static final String EXCHANGED = " (exchanged)";
 
     Set<String> byTag(Tag tag) {
         Set<String> found = new HashSet<>();

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -71,8 +72,18 @@ public final class DefinitionChange {
     /** The terms that have members even if no tag names them, each with the terms of its class definition. */
     private final Map<String, Set<String>> populated = new HashMap<>();
 
-    /** @param checkDeadline ends the work by throwing */
-    public DefinitionChange(TermClosure before, TermClosure after, Runnable checkDeadline) {
+    private final Map<Side, StatedFacts> readers = new EnumMap<>(Side.class);
+    private final Map<Side, List<StatedFacts.Fact>> facts = new EnumMap<>(Side.class);
+
+    /**
+     * @param factTerms the terms whose {@link #facts} are kept
+     * @param checkDeadline ends the work by throwing
+     */
+    public DefinitionChange(TermClosure before, TermClosure after, Set<String> factTerms, Runnable checkDeadline) {
+        if (!factTerms.isEmpty()) {
+            readers.put(Side.BEFORE, new StatedFacts(before, factTerms, checkDeadline));
+            readers.put(Side.AFTER, new StatedFacts(after, factTerms, checkDeadline));
+        }
         this.before = before;
         this.after = after;
         this.checkDeadline = checkDeadline;
@@ -84,6 +95,11 @@ public final class DefinitionChange {
 
     /** Reads a document, and keeps no reference to its triples. */
     public void add(Ontology document, Set<Side> applies, MemoryBudget memory) {
+        readers.forEach((side, reader) -> {
+            if (applies.contains(side)) {
+                facts(side).addAll(reader.readFacts(document, memory));
+            }
+        });
         Graph graph = document.graph();
         Map<String, Long> values = new HashMap<>();
         graph.find().forEach(triple -> {
@@ -99,6 +115,11 @@ public final class DefinitionChange {
             populated.putIfAbsent(property, new HashSet<>());
             add(new Clause(property, hash, Set.of(), /* isUpward= */ false), applies, memory);
         });
+    }
+
+    /** Returns what the documents state with the chosen terms. */
+    public List<StatedFacts.Fact> facts(Side side) {
+        return facts.computeIfAbsent(side, _ -> new ArrayList<>());
     }
 
     private Optional<Clause> clauseOf(Graph graph, Triple axiom) {

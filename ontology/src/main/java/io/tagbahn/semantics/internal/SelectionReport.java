@@ -7,16 +7,20 @@ import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.semantics.internal.description.Facts;
 import io.tagbahn.semantics.internal.description.JudgedDescriptions;
+import io.tagbahn.semantics.internal.description.ReportedPatterns;
 import io.tagbahn.text.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -25,8 +29,14 @@ import java.util.stream.Stream;
  * @param tags those of the providers before any limit, beginning with the ones that can take calls; a tag of which only some hosts qualify is
  *     inside an entry with a {@link HostGroup.Condition}
  * @param terms the IRIs in the caller's rules and SPARQL, or {@link #ALL_TERMS}; none if it has its own ontologies
+ * @param patterns those that a selector requires
  */
-public record SelectionReport(Question question, List<String> tags, List<String> terms, JudgedDescriptions judged) {
+public record SelectionReport(
+        Question question,
+        List<String> tags,
+        List<String> terms,
+        JudgedDescriptions judged,
+        ReportedPatterns patterns) {
 
     /** Stands for more terms than a report can hold. */
     public static final List<String> ALL_TERMS = List.of("*");
@@ -105,6 +115,20 @@ public record SelectionReport(Question question, List<String> tags, List<String>
         terms = checked("terms", terms);
     }
 
+    /** Creates a report whose patterns are unknown. */
+    public SelectionReport(Question question, List<String> tags, List<String> terms, JudgedDescriptions judged) {
+        this(question, tags, terms, judged, ReportedPatterns.UNKNOWN);
+    }
+
+    /** Returns the IRIs by which the caller reads facts: its terms, and those of its patterns other than {@code rdf:type}. */
+    public Set<String> factTerms() {
+        return judged.equals(JudgedDescriptions.NOT_READ)
+                ? Set.of()
+                : Stream.concat(terms.stream(), patterns.iris())
+                        .filter(term -> !ALL_TERMS.contains(term) && !Facts.isSchemaTerm(term))
+                        .collect(Collectors.toSet());
+    }
+
     /** Returns this report without the literals and the addresses, such as {@code mailto:}, that earlier releases have reported. */
     public SelectionReport withNamesOnly() {
         Question shown = question.withNamesOnly();
@@ -115,7 +139,7 @@ public record SelectionReport(Question question, List<String> tags, List<String>
                 .filter(term -> SparqlSelector.isName("<" + term + ">")
                         || !question.values().contains("<" + term + ">"))
                 .toList();
-        return new SelectionReport(shown, tags, kept, judged);
+        return new SelectionReport(shown, tags, kept, judged, patterns);
     }
 
     private static List<String> checked(String field, List<String> entries) {

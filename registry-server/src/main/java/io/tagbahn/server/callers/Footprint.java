@@ -35,6 +35,9 @@ public final class Footprint {
                 + of(report.question())
                 + texts(report.tags())
                 + texts(report.terms())
+                + report.patterns().alternatives().stream()
+                        .mapToLong(Footprint::texts)
+                        .sum()
                 + 28L * report.judged().words().size();
     }
 

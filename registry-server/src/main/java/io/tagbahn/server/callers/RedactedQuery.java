@@ -10,6 +10,7 @@ import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.internal.SelectionReport;
 import io.tagbahn.semantics.internal.SelectionReport.Question;
+import io.tagbahn.semantics.internal.description.ReportedPatterns;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +23,11 @@ public final class RedactedQuery {
     public static RecordedQuery of(RecordedQuery query) {
         return switch (query) {
             case RecordedQuery.Everything _ -> query;
-            case RecordedQuery.Entries exact -> new RecordedQuery.Entries(redact(exact.entries()), redact(exact.where()));
+            case RecordedQuery.Entries exact ->
+                new RecordedQuery.Entries(redact(exact.entries()), redact(exact.where()));
             case RecordedQuery.Service service ->
-                new RecordedQuery.Service(Secrets.redact(service.name()), service.anyCase(), redact(service.selector()));
+                new RecordedQuery.Service(
+                        Secrets.redact(service.name()), service.anyCase(), redact(service.selector()));
             case RecordedQuery.Semantic semantic ->
                 new RecordedQuery.Semantic(redact(semantic.query()), redact(semantic.selector()));
             case RecordedQuery.Inferred inferred ->
@@ -33,7 +36,9 @@ public final class RedactedQuery {
             case RecordedQuery.DnsLabel dns -> new RecordedQuery.DnsLabel(Secrets.redact(dns.label()));
             case RecordedQuery.ConsulName consul ->
                 new RecordedQuery.ConsulName(
-                        Secrets.redact(consul.name()), redact(consul.tags()), consul.filter().map(RedactedQuery::redact));
+                        Secrets.redact(consul.name()),
+                        redact(consul.tags()),
+                        consul.filter().map(RedactedQuery::redact));
             case RecordedQuery.EurekaVip vip -> new RecordedQuery.EurekaVip(Secrets.redact(vip.name()), vip.kind());
             case RecordedQuery.AtPort named -> new RecordedQuery.AtPort(of(named.base()), Secrets.redact(named.port()));
         };
@@ -54,7 +59,13 @@ public final class RedactedQuery {
     private static Selector redact(Selector selector) {
         return selector.isNone()
                 ? selector
-                : new Selector(redact(selector.where()), Tag.parseAll("tags", redact(selector.tags().stream().map(Tag::spelling).toList())));
+                : new Selector(
+                        redact(selector.where()),
+                        Tag.parseAll(
+                                "tags",
+                                redact(selector.tags().stream()
+                                        .map(Tag::spelling)
+                                        .toList())));
     }
 
     private static MatchQuery redact(MatchQuery query) {
@@ -90,6 +101,8 @@ public final class RedactedQuery {
                 Secrets.redact(asked.text()),
                 Secrets.redact(asked.values()),
                 asked.concept().map(RedactedQuery::redact));
-        return new SelectionReport(shown, report.tags(), redact(report.terms()), report.judged());
+        ReportedPatterns patterns =
+                report.patterns().iris().anyMatch(Secrets::hasToken) ? ReportedPatterns.UNKNOWN : report.patterns();
+        return new SelectionReport(shown, report.tags(), redact(report.terms()), report.judged(), patterns);
     }
 }

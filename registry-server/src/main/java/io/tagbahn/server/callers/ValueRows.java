@@ -197,7 +197,11 @@ public final class ValueRows {
 
     private static SelectionReport share(SelectionReport report, List<String> tags) {
         return new SelectionReport(
-                shared(report, new TreeSet<>(tags).toString()), tags, report.terms(), report.judged());
+                shared(report, new TreeSet<>(tags).toString()),
+                tags,
+                report.terms(),
+                report.judged(),
+                report.patterns());
     }
 
     /** Returns the question of all values that have this in common. */

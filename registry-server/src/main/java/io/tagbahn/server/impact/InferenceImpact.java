@@ -30,6 +30,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reports the callers that infer from a definition that changes. The registry cannot tell what they would select afterwards. */
@@ -66,7 +68,18 @@ final class InferenceImpact {
         if (byTerms.isEmpty()) {
             return;
         }
-        Function<Terms, Optional<String>> judge = readDefinitions();
+        Set<String> factTerms = selections.stream()
+                .map(selection -> reportOf(selection.row()))
+                .filter(report -> !report.patterns().alternatives().isEmpty())
+                .flatMap(report -> report.factTerms().stream())
+                .collect(Collectors.toSet());
+        DefinitionChange definitions =
+                new DefinitionChange(comparison.before(), comparison.after(), factTerms, comparison::checkDeadline);
+        Optional<String> failure = read(definitions);
+        Function<Terms, Optional<String>> judge = failure.isPresent() ? terms -> failure : judgeBy(definitions);
+        PatternImpact patterns = new PatternImpact(comparison, definitions, factTerms);
+        Predicate<Selection> losesPatterns =
+                selection -> failure.isEmpty() && patterns.strands(selection.request(), reportOf(selection.row()));
         ConceptImpact.defined(comparison.before().concepts())
                 .forEach(concept -> conceptsBefore.put(concept.value(), concept));
         QueryText texts = new QueryText(comparison.before().concepts());
@@ -74,7 +87,7 @@ final class InferenceImpact {
         byTerms.forEach((terms, alike) -> judge.apply(terms).ifPresent(cause -> {
             for (Selection selection : alike) {
                 RecordedLookup row = selection.row();
-                harm(selection, termsOf(row), withoutValues(row, texts))
+                harm(selection, termsOf(row), withoutValues(row, texts), losesPatterns)
                         .ifPresent(harm -> findings.addHarm(row.caller().namespace(), harm));
                 var dependency = new Dependency(row.caller().namespace(), withoutValues(row, texts), cause);
                 affected.computeIfAbsent(dependency, first -> new ArrayList<>()).add(row);
@@ -110,7 +123,7 @@ final class InferenceImpact {
     }
 
     /** Other changes of a definition, such as a suspension, may be harmless, and so are only reported. */
-    private Optional<String> harm(Selection selection, Terms terms, String query) {
+    private Optional<String> harm(Selection selection, Terms terms, String query, Predicate<Selection> losesPatterns) {
         Names caller = Names.of(List.of(selection.row().caller().label()));
         List<Iri> named = terms.ofRules().stream()
                 .map(conceptsBefore::get)
@@ -119,7 +132,7 @@ final class InferenceImpact {
         List<MatchQuery> concepts = Stream.concat(
                         terms.concept().stream(), named.stream().map(iri -> MatchQuery.of(new TagPattern.Concept(iri))))
                 .toList();
-        if (comparison.strands(selection.request(), concepts)) {
+        if (comparison.strands(selection.request(), concepts) || losesPatterns.test(selection)) {
             return Optional.of(CallerImpact.lastHostLost(query, caller));
         }
         return named.stream()
@@ -135,20 +148,27 @@ final class InferenceImpact {
         return question.concept().isPresent() ? texts.of(row.query()) : question.text();
     }
 
+    private static SelectionReport reportOf(RecordedLookup row) {
+        return ((RecordedQuery.Inferred) row.query()).report();
+    }
+
     private static Terms termsOf(RecordedLookup row) {
-        SelectionReport report = ((RecordedQuery.Inferred) row.query()).report();
+        SelectionReport report = reportOf(row);
         return new Terms(report.question().concept(), report.terms());
     }
 
-    /** Returns a function that says on which change some terms depend, if on any. */
-    private Function<Terms, Optional<String>> readDefinitions() {
-        DefinitionChange definitions =
-                new DefinitionChange(comparison.before(), comparison.after(), comparison::checkDeadline);
+    /** Returns the cause that applies to all callers if the documents cannot be read. */
+    private Optional<String> read(DefinitionChange definitions) {
         try {
             documents.accept(definitions);
+            return Optional.empty();
         } catch (RegistryException e) {
-            return terms -> Optional.of("definitions that could not be compared (" + e.getMessage() + ")");
+            return Optional.of("definitions that could not be compared (" + e.getMessage() + ")");
         }
+    }
+
+    /** Returns a function that says on which change some terms depend, if on any. */
+    private Function<Terms, Optional<String>> judgeBy(DefinitionChange definitions) {
         Set<String> registered = new HashSet<>();
         for (String entry : entries) {
             comparison.checkDeadline();

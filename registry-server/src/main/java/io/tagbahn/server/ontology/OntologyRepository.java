@@ -42,6 +42,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -269,7 +270,11 @@ public final class OntologyRepository {
                             OntologyHead.removed(ontology.iri().value(), 0), Optional.of(ontology))
                     .values();
             return new OntologyDraft(
-                    ontology, draft.document(), draft.format(), active.closure(), compile(after, HeapBudget.forStored()));
+                    ontology,
+                    draft.document(),
+                    draft.format(),
+                    active.closure(),
+                    compile(after, HeapBudget.forStored()));
         });
     }
 
@@ -528,6 +533,21 @@ public final class OntologyRepository {
         draft.ifPresent(next -> {
             HeapBudget memory = HeapBudget.forCopy();
             into.add(parser.parse(changed, next.format(), next.document(), memory), Set.of(Side.AFTER), memory);
+        });
+    }
+
+    /**
+     * Parses all documents again, one at a time.
+     *
+     * @return a stage that fails with {@link Overloaded} if the heap has no room
+     */
+    public CompletionStage<Void> readEach(BiConsumer<Ontology, MemoryBudget> reader) {
+        return submit(() -> {
+            for (OntologyHead head : active.present()) {
+                HeapBudget memory = HeapBudget.forCopy();
+                reader.accept(parseStored(head, memory), memory);
+            }
+            return null;
         });
     }
 

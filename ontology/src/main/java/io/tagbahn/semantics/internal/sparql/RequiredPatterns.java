@@ -1,42 +1,62 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.sparql;
 
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Term;
+import io.tagbahn.semantics.internal.description.Facts;
+import io.tagbahn.semantics.internal.description.ReportedPatterns;
 import io.tagbahn.semantics.internal.local.PatternMatches;
 import io.tagbahn.semantics.internal.local.TransitiveGraph;
 import io.tagbahn.semantics.internal.local.TripleCounts;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.sparql.algebra.Op;
+import org.apache.jena.sparql.algebra.OpVars;
 import org.apache.jena.sparql.algebra.op.Op1;
 import org.apache.jena.sparql.algebra.op.Op2;
 import org.apache.jena.sparql.algebra.op.OpBGP;
+import org.apache.jena.sparql.algebra.op.OpExtend;
+import org.apache.jena.sparql.algebra.op.OpFilter;
 import org.apache.jena.sparql.algebra.op.OpJoin;
+import org.apache.jena.sparql.algebra.op.OpLeftJoin;
 import org.apache.jena.sparql.algebra.op.OpPath;
 import org.apache.jena.sparql.algebra.op.OpProject;
 import org.apache.jena.sparql.algebra.op.OpSequence;
+import org.apache.jena.sparql.algebra.op.OpTable;
 import org.apache.jena.sparql.algebra.op.OpUnion;
 import org.apache.jena.sparql.core.TriplePath;
 import org.apache.jena.sparql.core.Var;
+import org.apache.jena.sparql.expr.E_Exists;
+import org.apache.jena.sparql.expr.Expr;
+import org.apache.jena.sparql.expr.ExprFunction;
+import org.apache.jena.sparql.expr.ExprFunctionOp;
+import org.apache.jena.sparql.expr.ExprList;
 import org.apache.jena.sparql.path.P_Inverse;
 import org.apache.jena.sparql.path.P_Link;
 import org.apache.jena.sparql.path.P_Seq;
 import org.apache.jena.sparql.path.Path;
+import org.apache.jena.vocabulary.RDF;
 
 /**
  * The triple patterns about {@code ?provider} that every row of a query must match, whatever its values. The providers that match
- * them are a superset of those that the query can select. Immutable.
+ * them are a superset of those that the query can select. Immutable once constructed.
  */
 public final class RequiredPatterns {
 
@@ -45,23 +65,76 @@ public final class RequiredPatterns {
 
     private static final List<List<Triple>> NONE = List.of(List.of());
 
+    /** No variable of a query has this in its name. */
+    private static final String SCOPE_MARK = "/";
+
     private final Var provider;
 
     /** A row matches all patterns of at least one of these lists. Other variables are replaced by {@link Node#ANY}. */
     private final List<List<Triple>> alternatives;
 
-    /** The same for all required patterns, whatever they are about. */
+    /** The same for all required patterns, whatever they are about, and with their variables. */
     private final List<List<Triple>> ofAnySubject;
+
+    /** The variables whose values decide whether a row stays, beyond matching the patterns. */
+    private final Set<Node> tested = new HashSet<>();
+
+    /** The variables that only {@code OPTIONAL} sets. */
+    private final Set<Node> optional = new HashSet<>();
+
+    /** Whether a row may also need statements that the patterns do not show. */
+    private boolean isPartial;
+
+    private int generated;
 
     RequiredPatterns(Op algebra, Var provider) {
         this.provider = provider;
         this.ofAnySubject = of(algebra);
+        UnaryOperator<Node> widen = term -> term.isConcrete() || provider.equals(term) ? term : Node.ANY;
         this.alternatives = ofAnySubject.stream()
                 .map(patterns -> patterns.stream()
                         .filter(pattern ->
                                 provider.equals(pattern.getSubject()) || provider.equals(pattern.getObject()))
+                        .map(pattern -> map(pattern, widen))
                         .toList())
                 .toList();
+        isPartial |= !Collections.disjoint(optional, tested);
+    }
+
+    /**
+     * Returns the patterns for a report. It has no literal, and no value but the accepted IRIs.
+     *
+     * @param ruleTerms the IRIs in the caller's rules, which may conclude what no host states
+     */
+    public ReportedPatterns forReport(Map<String, Term> values, Predicate<String> isShown, Set<String> ruleTerms) {
+        if (alternatives.stream().anyMatch(List::isEmpty) || values.containsKey(provider.getName())) {
+            return ReportedPatterns.UNKNOWN;
+        }
+        Map<Node, String> spellings = new HashMap<>(Map.of(provider, ReportedPatterns.PROVIDER));
+        Function<Node, String> spell = term -> {
+            Term value = term.isVariable() ? values.get(term.getName().split(SCOPE_MARK, 2)[0]) : null;
+            if (term.isURI()) {
+                return "<" + term.getURI() + ">";
+            } else if (value instanceof Iri iri && isShown.test(iri.value())) {
+                return iri.ntriples();
+            }
+            boolean isTested = value != null || !term.isVariable() || tested.contains(term);
+            return spellings.computeIfAbsent(term, _ -> (isTested ? "$" : "?") + spellings.size());
+        };
+        Predicate<Triple> isStated = pattern -> pattern.getPredicate().equals(RDF.Nodes.type)
+                || !Facts.isSchemaTerm(pattern.getPredicate().getURI());
+        Predicate<Triple> isConcluded = pattern -> Stream.of(pattern.getPredicate(), pattern.getObject())
+                .map(spell)
+                .anyMatch(term -> term.startsWith("<") && ruleTerms.contains(term.substring(1, term.length() - 1)));
+        List<List<String>> spelled = ofAnySubject.stream()
+                .map(patterns -> patterns.stream()
+                        .filter(isStated.and(isConcluded.negate()))
+                        .map(pattern -> Stream.of(pattern.getSubject(), pattern.getPredicate(), pattern.getObject())
+                                .map(spell)
+                                .collect(Collectors.joining(" ")))
+                        .toList())
+                .toList();
+        return ReportedPatterns.ofAtMost(spelled, !isPartial && ruleTerms.isEmpty());
     }
 
     /** Returns whether no row can match without a statement that has this IRI. */
@@ -81,40 +154,113 @@ public final class RequiredPatterns {
                 yield about(stepsOf(pattern.getSubject(), pattern.getPath(), pattern.getObject()));
             }
             case OpSequence sequence ->
-                sequence.getElements().stream().map(this::of).reduce(NONE, RequiredPatterns::join);
+                sequence.getElements().stream().map(this::of).reduce(NONE, this::join);
             case OpJoin join -> join(of(join.getLeft()), of(join.getRight()));
             case OpUnion union ->
                 Stream.concat(of(union.getLeft()).stream(), of(union.getRight()).stream())
                         .toList();
-            case Op2 optionalOrMinus -> of(optionalOrMinus.getLeft());
-            case OpProject subquery when !subquery.getVars().contains(provider) -> NONE;
+            case OpLeftJoin join -> {
+                Set<Var> added = OpVars.visibleVars(join.getRight());
+                added.removeAll(OpVars.visibleVars(join.getLeft()));
+                optional.addAll(added);
+                yield of(join.getLeft());
+            }
+            case Op2 minus -> {
+                tested.addAll(OpVars.visibleVars(minus.getRight()));
+                yield of(minus.getLeft());
+            }
+            case OpFilter filter ->
+                ExprList.splitConjunction(filter.getExprs()).getList().stream()
+                        .map(condition -> of(condition, filter.getSubOp()))
+                        .reduce(of(filter.getSubOp()), this::join);
+            case OpExtend bind -> {
+                bind.getVarExprList().forEachExpr((_, expression) -> noteTested(expression));
+                yield of(bind.getSubOp());
+            }
+            case OpTable table -> {
+                tested.addAll(table.getTable().getVars());
+                yield NONE;
+            }
+            case OpProject subquery
+            when !subquery.getVars().contains(provider) -> {
+                isPartial = true;
+                yield NONE;
+            }
+            case OpProject query -> scoped(query.getSubOp(), query.getVars());
             default -> operation instanceof Op1 unary ? of(unary.getSubOp()) : NONE;
         };
     }
 
-    private static Stream<Triple> stepsOf(Node from, Path path, Node to) {
+    private List<List<Triple>> of(Expr condition, Op rows) {
+        if (condition instanceof E_Exists exists) {
+            return scoped(exists.getGraphPattern(), OpVars.fixedVars(rows));
+        }
+        noteTested(condition);
+        return NONE;
+    }
+
+    private void noteTested(Expr expression) {
+        if (expression instanceof ExprFunctionOp exists) {
+            isPartial |= exists instanceof E_Exists;
+            tested.addAll(OpVars.mentionedVars(exists.getGraphPattern()));
+        } else if (expression instanceof ExprFunction function) {
+            function.getArgs().forEach(this::noteTested);
+        } else if (expression.isVariable()) {
+            tested.add(expression.asVar());
+        }
+    }
+
+    /** Renames the variables that the enclosing query cannot see, because it may have others of the same names. */
+    private List<List<Triple>> scoped(Op inner, Collection<Var> shared) {
+        String suffix = SCOPE_MARK + generated++;
+        UnaryOperator<Node> rename = term -> {
+            if (!(term instanceof Var variable) || shared.contains(variable)) {
+                return term;
+            }
+            Var local = Var.alloc(variable.getName() + suffix);
+            if (tested.contains(variable)) {
+                tested.add(local);
+            }
+            return local;
+        };
+        return of(inner).stream()
+                .map(patterns ->
+                        patterns.stream().map(pattern -> map(pattern, rename)).toList())
+                .toList();
+    }
+
+    private Stream<Triple> stepsOf(Node from, Path path, Node to) {
         return switch (path) {
             case P_Link link -> Stream.of(Triple.create(from, link.getNode(), to));
             case P_Inverse inverse -> stepsOf(/* from= */ to, inverse.getSubPath(), /* to= */ from);
-            case P_Seq sequence ->
-                Stream.concat(stepsOf(from, sequence.getLeft(), Node.ANY), stepsOf(Node.ANY, sequence.getRight(), to));
-            default -> Stream.empty();
+            case P_Seq sequence -> {
+                Node between = Var.alloc(SCOPE_MARK + generated++);
+                yield Stream.concat(
+                        stepsOf(from, sequence.getLeft(), between), stepsOf(between, sequence.getRight(), to));
+            }
+            default -> {
+                isPartial = true;
+                yield Stream.empty();
+            }
         };
     }
 
     private List<List<Triple>> about(Stream<Triple> patterns) {
-        UnaryOperator<Node> widen = term -> term.isConcrete() || provider.equals(term) ? term : Node.ANY;
-        return List.of(patterns.filter(pattern -> pattern.getPredicate().isConcrete())
-                .map(pattern -> map(pattern, widen))
-                .toList());
+        List<Triple> all = patterns.toList();
+        List<Triple> named = all.stream()
+                .filter(pattern -> pattern.getPredicate().isConcrete())
+                .toList();
+        isPartial |= named.size() < all.size();
+        return List.of(named);
     }
 
     private static Triple map(Triple pattern, UnaryOperator<Node> ends) {
         return Triple.create(ends.apply(pattern.getSubject()), pattern.getPredicate(), ends.apply(pattern.getObject()));
     }
 
-    private static List<List<Triple>> join(List<List<Triple>> left, List<List<Triple>> right) {
+    private List<List<Triple>> join(List<List<Triple>> left, List<List<Triple>> right) {
         if (left.size() > 1 && right.size() > 1 && left.size() * right.size() > ALTERNATIVES_MAX) {
+            isPartial = true;
             return left;
         }
         return left.stream()

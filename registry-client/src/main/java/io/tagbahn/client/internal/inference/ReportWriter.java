@@ -12,6 +12,7 @@ import io.tagbahn.semantics.internal.SelectionReport;
 import io.tagbahn.semantics.internal.SelectionReport.Question;
 import io.tagbahn.semantics.internal.description.Facts;
 import io.tagbahn.semantics.internal.description.JudgedDescriptions;
+import io.tagbahn.semantics.internal.description.ReportedPatterns;
 import io.tagbahn.semantics.internal.local.JudgedCounts;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -93,7 +94,8 @@ final class ReportWriter {
                         question(query, isShown),
                         SelectionReport.cut(entries),
                         terms(query, isShown),
-                        judged(consulted)),
+                        judged(consulted),
+                        patterns(query, isShown)),
                 services);
     }
 
@@ -181,6 +183,17 @@ final class ReportWriter {
         }
         List<String> listed = SelectionReport.cut(List.copyOf(terms));
         return listed.size() < terms.size() ? SelectionReport.ALL_TERMS : listed;
+    }
+
+    private ReportedPatterns patterns(HostQuery query, Predicate<String> isShown) {
+        return query instanceof SparqlSelector selector
+                ? selector.query()
+                        .required()
+                        .forReport(
+                                selector.boundTerms(),
+                                isShown,
+                                ontologies instanceof OntologyMirror mirror ? mirror.ruleTerms() : Set.of())
+                : ReportedPatterns.UNKNOWN;
     }
 
     private JudgedDescriptions judged(List<Consulted> consulted) {

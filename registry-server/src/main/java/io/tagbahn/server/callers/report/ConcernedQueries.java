@@ -6,6 +6,7 @@ import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.semantics.internal.PatternTerms;
+import io.tagbahn.semantics.internal.StatedFacts;
 import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
@@ -14,8 +15,10 @@ import io.tagbahn.server.callers.RowSelection;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.protocol.RecordFilter;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -58,10 +61,20 @@ final class ConcernedQueries {
                 each -> replay.add(each.effective(), each.tags(), Replay.Standing.AVAILABLE, foreign.apply(each)));
         Set<Namespace> namespaces =
                 replay.groups().stream().map(Replay.Group::namespace).collect(Collectors.toSet());
+        Map<Set<String>, Boolean> readFacts = new HashMap<>();
         return samples.stream()
                 .filter(row -> isPlainlyConcerned(row)
+                        || (row.query() instanceof RecordedQuery.Inferred inferred
+                                && readFacts.computeIfAbsent(inferred.report().factTerms(), this::readsAnyTag))
                         || namespaces.stream().anyMatch(namespace -> isConcerned(replay, row, namespace)))
                 .toList();
+    }
+
+    /** A caller that infers may select other hosts by the facts of these instances. */
+    private boolean readsAnyTag(Set<String> factTerms) {
+        StatedFacts facts = new StatedFacts(closure, factTerms, () -> {});
+        return !factTerms.isEmpty()
+                && instances.stream().flatMap(each -> each.tags().stream()).anyMatch(facts::reads);
     }
 
     private boolean isConcerned(Replay replay, RecordedLookup row, Namespace namespace) {

@@ -5,6 +5,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
@@ -17,6 +18,7 @@ import io.tagbahn.semantics.internal.HostGroup;
 import io.tagbahn.semantics.internal.PatternTerms;
 import io.tagbahn.semantics.internal.PlainNames;
 import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.description.Facts;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.inference.MeaningSince;
@@ -65,6 +67,18 @@ final class FindableRecords {
 
     void addService(String name) {
         filter.addService(name);
+    }
+
+    /** Adds the instances that state a fact with a property or a class, or with a narrower one. */
+    void addFactsWith(String term) {
+        try {
+            Iri iri = new Iri(term);
+            Stream.concat(terms.matching(iri, MatchMode.SPECIALISE), terms.matchingPredicate(iri, MatchMode.SPECIALISE))
+                    .flatMap(each -> Facts.isOfSchemaOrg(each) ? Facts.withBothSchemes(each).stream() : Stream.of(each))
+                    .forEach(filter::addTerm);
+        } catch (InvalidArgument e) {
+            // A report's term may be any text, but no tag has an invalid IRI.
+        }
     }
 
     /** Adds what a row's query finds, under the present meanings of its terms and under those that a watch may keep. */

@@ -15,7 +15,11 @@ import io.tagbahn.model.Origin.Family;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.internal.MemoryBudget;
+import io.tagbahn.semantics.internal.PatternTerms;
 import io.tagbahn.semantics.internal.SelectionReport;
+import io.tagbahn.semantics.internal.StatedFacts;
 import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.semantics.internal.description.JudgedDescriptions;
 import io.tagbahn.semantics.internal.description.OwnedIri;
@@ -114,6 +118,11 @@ public final class Withdrawal {
     private final List<RecordedLookup> rows;
     private final List<String> gaps;
 
+    /** The terms of the callers that may select other hosts by facts that the change takes away. */
+    private Set<String> factTerms = Set.of();
+
+    private final List<StatedFacts.Fact> ontologyFacts = new ArrayList<>();
+
     public Withdrawal(
             CallerRecord record,
             Principal reader,
@@ -145,6 +154,48 @@ public final class Withdrawal {
                                 .filter(row -> !(row.query() instanceof RecordedQuery.Everything))
                                 .toList(),
                         leaving.stream().map(RegistrationView::instance).toList());
+    }
+
+    /**
+     * Finds the callers that read a fact which the leaving instances take with them, and returns the filter for the other instances
+     * whose facts they read. If there is one, pass each ontology to {@link #readFacts} too.
+     *
+     * @param registrations by store key; at least the {@link #neededRecords}
+     */
+    public Map<Namespace, Optional<RecordFilter>> factRecords(
+            Map<InstanceId, RegistrationView> registrations, Runnable checkDeadline) {
+        if (action instanceof InstanceChange.SetWeight) {
+            return Map.of();
+        }
+        Set<String> lostTags =
+                leaving.stream().flatMap(each -> each.tags().stream()).collect(Collectors.toCollection(HashSet::new));
+        registrations.forEach((key, each) -> {
+            if (!targets.contains(key)
+                    && each.instance().namespace().equals(reader.namespace())
+                    && WithdrawalReplay.isAvailable(each)) {
+                each.tags().forEach(lostTags::remove);
+            }
+        });
+        factTerms = rows.stream()
+                .filter(row -> rule.protects(row.caller()))
+                .flatMap(row -> row.query() instanceof RecordedQuery.Inferred inferred
+                        ? Stream.of(inferred.report().factTerms())
+                        : Stream.empty())
+                .distinct()
+                .filter(terms -> lostTags.stream().anyMatch(new StatedFacts(closure, terms, checkDeadline)::reads))
+                .flatMap(Set::stream)
+                .collect(Collectors.toSet());
+        if (factTerms.isEmpty()) {
+            return Map.of();
+        }
+        FindableRecords findable = new FindableRecords(reader.namespace(), closure, new PatternTerms(closure));
+        factTerms.forEach(findable::addFactsWith);
+        return Map.of(reader.namespace(), findable.filter());
+    }
+
+    /** Reads the facts of an ontology, which may link a provider to those of a host, or replace them. */
+    public void readFacts(Ontology ontology, MemoryBudget memory, Runnable checkDeadline) {
+        ontologyFacts.addAll(new StatedFacts(closure, factTerms, checkDeadline).readFacts(ontology, memory));
     }
 
     /** Returns the filters for the instances that may have a description, in the namespaces that answer a verdict's stranded callers that infer. */
@@ -181,6 +232,9 @@ public final class Withdrawal {
                 trial.checkOutdated(row, inferred.report());
             }
         }
+        if (!factTerms.isEmpty()) {
+            trial.checkFacts(registrations, checkDeadline);
+        }
         Judgement judgement = trial.judgement();
         if (scanned == DegradedReason.INCOMPLETE
                 && judgement.verdict().isSafe()
@@ -203,6 +257,7 @@ public final class Withdrawal {
                 leaving.stream().flatMap(Offer::allOf).collect(Collectors.toCollection(HashSet::new));
         private final Set<Service> reliedOn =
                 leaving.stream().map(Service::of).collect(Collectors.toCollection(HashSet::new));
+        private final Set<InstanceId> factSources = new HashSet<>();
         private final StrandedCallers stranded = new StrandedCallers();
         private final Map<String, Doubt> readers = new TreeMap<>();
 
@@ -332,6 +387,52 @@ public final class Withdrawal {
             }
         }
 
+        /** Finds the callers whose remaining hosts may all have been selected by facts that the change takes away. */
+        void checkFacts(Map<InstanceId, RegistrationView> registrations, Runnable checkDeadline) {
+            WithdrawnFacts facts =
+                    new WithdrawnFacts(reader.namespace(), closure, factTerms, ontologyFacts, checkDeadline);
+            registrations.forEach((key, each) -> facts.add(each, targets.contains(key)));
+            for (RecordedLookup row : rows) {
+                CallerIdentity caller = names.caller(row);
+                if (!(row.query() instanceof RecordedQuery.Inferred inferred) || !rule.protects(caller)) {
+                    continue;
+                }
+                // What the registry itself finds for a concept depends on no other host.
+                List<Group> kept = inferred.concept()
+                                .filter(concept -> !replay.kept(row.as(row.caller(), concept))
+                                        .isEmpty())
+                                .isPresent()
+                        ? List.of()
+                        : replay.kept(row);
+                Optional<Group> selected = kept.stream()
+                        .filter(host -> facts.staysSelected(host, inferred.report()))
+                        .findFirst();
+                if (selected.isPresent()) {
+                    reliedOn.add(Service.of(selected.get()));
+                } else if (!kept.isEmpty()) {
+                    noteLostFacts(row, shownName(caller));
+                }
+            }
+            registrations.forEach((key, each) -> {
+                if (!targets.contains(key) && facts.reliesOn(each)) {
+                    factSources.add(key);
+                }
+            });
+        }
+
+        private void noteLostFacts(RecordedLookup row, String name) {
+            if (rule.ignores(name)) {
+                waived.add(row);
+                return;
+            }
+            String query =
+                    shown(StrandedCallers.withoutValues(row), name, List.of()).query();
+            String summary = "The caller " + name + " may lose its last host, because " + query
+                    + " selects by facts that no remaining instance states. State them in another instance or in an ontology.";
+            readers.put(name, new Doubt(summary, Optional.of(name)));
+            noteAge(row, name);
+        }
+
         private void doubt(RecordedLookup row, String cause, Stream<Service> used) {
             CallerIdentity caller = names.caller(row);
             String name = shownName(caller);
@@ -355,9 +456,12 @@ public final class Withdrawal {
             int omitted = Math.max(0, stranded.size() - LISTED_MAX) + Math.max(0, readers.size() - LISTED_MAX);
             return new Judgement(
                     new ChangeVerdict(stranded.first(LISTED_MAX), doubts, omitted, List.of()),
-                    remaining.entrySet().stream()
-                            .filter(each -> reliedOn.contains(Service.of(each.getValue())))
-                            .map(Map.Entry::getKey)
+                    Stream.concat(
+                                    remaining.entrySet().stream()
+                                            .filter(each -> reliedOn.contains(Service.of(each.getValue())))
+                                            .map(Map.Entry::getKey),
+                                    factSources.stream())
+                            .distinct()
                             .toList(),
                     waived);
         }

@@ -73,6 +73,10 @@ final class WithdrawalReplay {
         return counts;
     }
 
+    static boolean isAvailable(RegistrationView registration) {
+        return standing(registration) == Standing.AVAILABLE;
+    }
+
     private static Standing standing(RegistrationView registration) {
         if (registration.status() != InstanceStatus.UP) {
             return Standing.UNAVAILABLE;
@@ -130,6 +134,13 @@ final class WithdrawalReplay {
                 .map(entry -> row.as(row.caller(), new RecordedQuery.Entries(List.of(entry), exact.where())));
     }
 
+    /** Returns the groups that get a row's calls afterwards. */
+    List<Group> kept(RecordedLookup row) {
+        return after.called(row, REMAINING).stream()
+                .filter(group -> group.standing() == Standing.AVAILABLE)
+                .toList();
+    }
+
     private Optional<Loss> loss(RecordedLookup row) {
         List<Group> used = before.called(row, WITH_LEAVING).stream()
                 .filter(group -> group.standing() == Standing.LEAVING)
@@ -137,9 +148,7 @@ final class WithdrawalReplay {
         if (used.isEmpty()) {
             return Optional.empty();
         }
-        List<Group> kept = after.called(row, REMAINING).stream()
-                .filter(group -> group.standing() == Standing.AVAILABLE)
-                .toList();
+        List<Group> kept = kept(row);
         boolean losesFamily = row.family() != Family.ANY && answers(used, row.family()) && !answers(kept, row.family());
         return Optional.of(new Loss(row, used, losesFamily ? List.of() : kept));
     }

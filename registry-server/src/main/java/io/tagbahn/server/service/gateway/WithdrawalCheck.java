@@ -18,6 +18,7 @@ import io.tagbahn.server.callers.report.CallerNames;
 import io.tagbahn.server.callers.report.Withdrawal;
 import io.tagbahn.server.listing.RegistrationReader;
 import io.tagbahn.server.listing.RegistrationView;
+import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.RecordFilter;
 import java.time.Duration;
@@ -107,11 +108,25 @@ public final class WithdrawalCheck {
                         recorded -> {
                             Withdrawal withdrawal = new Withdrawal(guard.callers(), reader, change, leaving, recorded);
                             return scan(withdrawal.neededRecords())
+                                    .thenComposeAsync(done -> readFacts(withdrawal), executor)
                                     .thenCompose(done -> CallerNames.read(
                                             guard.callers(), recorded.lookups(), executor, deadlineNanos))
                                     .thenComposeAsync(names -> judgeAndExplain(withdrawal, names), executor);
                         },
                         executor);
+    }
+
+    /** Only if a fact that some caller reads is about to go are the facts of other instances and of the ontologies needed. */
+    private CompletionStage<?> readFacts(Withdrawal withdrawal) {
+        Runnable checkDeadline = () -> guard.checkDeadline(deadlineNanos);
+        Map<Namespace, Optional<RecordFilter>> filters = withdrawal.factRecords(byStoreKey, checkDeadline);
+        if (filters.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        OntologyRepository repository = guard.data().ontologies().repository();
+        return scan(filters)
+                .thenCompose(done -> repository.readEach(
+                        (ontology, memory) -> withdrawal.readFacts(ontology, memory, checkDeadline)));
     }
 
     private CompletionStage<ClusterLookups> callersOf(List<RegistrationView> leaving) {

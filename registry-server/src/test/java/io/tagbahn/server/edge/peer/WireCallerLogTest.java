@@ -16,6 +16,7 @@ import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.internal.SelectionReport;
 import io.tagbahn.semantics.internal.description.JudgedDescriptions;
+import io.tagbahn.semantics.internal.description.ReportedPatterns;
 import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.CallerLogPage;
 import io.tagbahn.server.callers.ConsulFilter;
@@ -61,7 +62,8 @@ final class WireCallerLogTest {
                 new SelectionReport.Question(1, 2, "fast", "", Optional.of(MatchQuery.parse("fast"))),
                 List.of("urn:acme"),
                 List.of("urn:days"),
-                JudgedDescriptions.of(List.of("urn:acme")));
+                JudgedDescriptions.of(List.of("urn:acme")),
+                new ReportedPatterns(List.of(List.of("?provider <urn:days> $1")), true));
         List<RecordedLookup> rows = Stream.<RecordedQuery>of(
                         new RecordedQuery.Inferred(report, 9),
                         new RecordedQuery.Inferred(report, 9).key(),
@@ -126,6 +128,8 @@ final class WireCallerLogTest {
         assertRejected("tags", wire -> wire.getSelection().setTags(Collections.nCopies(201, "urn:acme")));
         assertRejected("tags", wire -> wire.getSelection().setTags(List.of("<urn:acme")));
         assertRejected("terms", wire -> wire.getSelection().setTerms(List.of("x".repeat(20_481))));
+        assertRejected("patterns", wire -> wire.getSelection().setPatterns(List.of(List.of("?provider ?1 ?2"))));
+        assertRejected("patterns", wire -> wire.getSelection().setPatterns(Collections.nCopies(101, List.of())));
         assertRejected("judged", wire -> wire.getSelection().setJudged(Collections.nCopies(513, 0L)));
         assertRejected("question", wire -> wire.getSelection().setQuestion("two\nlines"));
         assertRejected("question", wire -> wire.getSelection().setBoundValues("x".repeat(1_001)));

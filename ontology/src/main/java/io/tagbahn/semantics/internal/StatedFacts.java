@@ -1,0 +1,340 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.internal;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Statement;
+import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.internal.description.Facts;
+import io.tagbahn.semantics.internal.description.OwnedIri;
+import io.tagbahn.semantics.internal.description.ReportedPatterns;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.jena.graph.Node;
+
+/**
+ * What the hosts of one namespace and the ontologies state with some terms, and what a closure concludes from that. The registry runs
+ * no caller's query or reasoner, but comparing two of these tells it whether a change takes away the facts by which a provider was
+ * selected. Add all facts before the first question. Not thread-safe.
+ */
+public final class StatedFacts {
+
+    /** Beyond this number of steps, it stays unknown whether a provider matches. */
+    private static final int STEPS_MAX = 100_000;
+
+    private static final int FACT_BYTES = 400;
+    private static final String TYPE = Statement.RDF_TYPE.ntriples();
+    private static final Set<String> TYPES = Set.of(TYPE, Facts.TYPE.ntriples());
+
+    /** A statement. An IRI is in angle brackets, and no other term starts with one. */
+    public record Fact(String subject, String predicate, String object) {
+
+        /** Returns the fact in a tag in canonical spelling, unless that is no statement. */
+        static Optional<Fact> of(String tag) {
+            String[] terms = tag.split(" ", 3);
+            return tag.startsWith("<") && terms.length == 3
+                    ? Optional.of(new Fact(terms[0], terms[1], terms[2]))
+                    : Optional.empty();
+        }
+    }
+
+    /** Facts by predicate and subject. */
+    private static final class Index {
+        private final Map<String, Map<String, Set<Fact>>> facts = new HashMap<>();
+
+        void add(Fact fact) {
+            facts.computeIfAbsent(fact.predicate(), _ -> new HashMap<>())
+                    .computeIfAbsent(fact.subject(), _ -> new HashSet<>(2))
+                    .add(fact);
+        }
+
+        Stream<Fact> find(Optional<String> subject, String predicate) {
+            Map<String, Set<Fact>> bySubject = facts.getOrDefault(predicate, Map.of());
+            return subject.map(known -> bySubject.getOrDefault(known, Set.of()).stream())
+                    .orElseGet(() -> bySubject.values().stream().flatMap(Set::stream));
+        }
+    }
+
+    private final TermClosure closure;
+    private final AnsweredTerms answered;
+    private final Runnable checkDeadline;
+    private final Set<String> read;
+    private final Index ofHosts = new Index();
+    private final Index ofOntologies = new Index();
+    private final Map<String, String> names = new HashMap<>();
+    private final Map<String, List<String>> predicatesAbove = new HashMap<>();
+    private final Map<String, List<String>> classesAbove = new HashMap<>();
+    private final Set<Fact> used = new HashSet<>();
+
+    /**
+     * @param terms the {@link SelectionReport#factTerms} of all reports that will be judged
+     * @param checkDeadline ends the work by throwing
+     */
+    public StatedFacts(TermClosure closure, Set<String> terms, Runnable checkDeadline) {
+        this.closure = closure;
+        this.answered = new AnsweredTerms(closure);
+        this.checkDeadline = checkDeadline;
+        this.read = terms.stream().map(term -> nameOf("<" + term + ">")).collect(Collectors.toSet());
+    }
+
+    // ------------------------------------------------------------ facts
+
+    public void addTags(Collection<String> tags) {
+        checkDeadline.run();
+        conclusionsOf(tags).forEach(ofHosts::add);
+    }
+
+    /** @param facts from {@link #readFacts} */
+    public void addOntologyFacts(Collection<Fact> facts) {
+        facts.stream().flatMap(this::conclusionsOf).forEach(ofOntologies::add);
+    }
+
+    /** Returns those facts of a document that concern the terms, without a reference to its triples. */
+    public List<Fact> readFacts(Ontology document, MemoryBudget memory) {
+        Function<Node, String> spell = term -> term.isURI()
+                ? "<" + term.getURI() + ">"
+                : term.isBlank() ? "_:" + document.iri().value() + " " + term : term.toString();
+        List<Fact> facts = new ArrayList<>();
+        document.graph().find().forEach(triple -> {
+            checkDeadline.run();
+            Fact fact = new Fact(
+                    spell.apply(triple.getSubject()),
+                    spell.apply(triple.getPredicate()),
+                    spell.apply(triple.getObject()));
+            if (isRead(fact)) {
+                memory.charge(FACT_BYTES);
+                facts.add(fact);
+            }
+        });
+        return facts;
+    }
+
+    /** Returns whether a tag states something with the terms. */
+    public boolean reads(String tag) {
+        return Fact.of(tag).filter(this::isRead).isPresent();
+    }
+
+    /** Returns whether a tag states a fact that a question has found among those of other hosts. */
+    public boolean hasUsed(String tag) {
+        return !used.isEmpty() && conclusionsOf(List.of(tag)).anyMatch(used::contains);
+    }
+
+    private boolean isRead(Fact fact) {
+        return conclusionsOf(fact).findAny().isPresent();
+    }
+
+    private Stream<Fact> conclusionsOf(Collection<String> tags) {
+        return tags.stream().flatMap(tag -> Fact.of(tag).stream()).flatMap(this::conclusionsOf);
+    }
+
+    private Stream<Fact> conclusionsOf(Fact fact) {
+        if (TYPES.contains(fact.predicate()) && fact.object().startsWith("<")) {
+            return classesAbove.computeIfAbsent(fact.object(), this::readClassesAbove).stream()
+                    .map(type -> new Fact(nameOf(fact.subject()), TYPE, type));
+        }
+        return predicatesAbove.computeIfAbsent(fact.predicate(), this::readPredicatesAbove).stream()
+                .map(predicate -> predicate.endsWith(AnsweredTerms.EXCHANGED)
+                        ? new Fact(nameOf(fact.object()), nameIn(predicate), nameOf(fact.subject()))
+                        : new Fact(nameOf(fact.subject()), nameIn(predicate), nameOf(fact.object())));
+    }
+
+    private List<String> readClassesAbove(String type) {
+        return above(iriOf(type), answered::matchedBy)
+                .map(this::nameOf)
+                .filter(read::contains)
+                .toList();
+    }
+
+    private List<String> readPredicatesAbove(String predicate) {
+        return above(iriOf(predicate), answered::matchedByPredicate)
+                .filter(above -> read.contains(nameIn(above)))
+                .toList();
+    }
+
+    private String nameIn(String predicate) {
+        return nameOf(predicate.replace(AnsweredTerms.EXCHANGED, ""));
+    }
+
+    /** Returns one name for a term, its synonyms and its versions. */
+    private String nameOf(String term) {
+        if (!term.startsWith("<") || term.equals(TYPE)) {
+            return term;
+        }
+        String iri = OwnedIri.parse(iriOf(term))
+                .filter(OwnedIri::isProvider)
+                .map(OwnedIri::originalProvider)
+                .filter(original -> !OwnedIri.isUnnamed(original))
+                .orElse(iriOf(term));
+        String name = closure.mentions(iri) ? names.computeIfAbsent(iri, this::firstSynonym) : iri;
+        return "<" + (Facts.isOfSchemaOrg(name) ? Facts.withBothSchemes(name).getFirst() : name) + ">";
+    }
+
+    private String firstSynonym(String iri) {
+        return above(iri, answered::matchedBy)
+                .map(StatedFacts::iriOf)
+                .filter(above -> closure.isUnder(above, iri))
+                .min(Comparator.naturalOrder())
+                .orElse(iri);
+    }
+
+    /** An ontology or a report may have an IRI that no tag could have. It matches only itself. */
+    private static Stream<String> above(String iri, Function<Iri, Set<String>> order) {
+        try {
+            return order.apply(new Iri(iri)).stream();
+        } catch (InvalidArgument e) {
+            return Stream.of("<" + iri + ">");
+        }
+    }
+
+    private static String iriOf(String term) {
+        return term.substring(1, term.length() - 1);
+    }
+
+    // ------------------------------------------------------------ questions
+
+    /** Returns the providers for which a host has these tags, as the tags name them. */
+    public static Stream<String> providersIn(Collection<String> tags) {
+        return tags.stream()
+                .map(tag -> Fact.of(tag).map(Fact::subject).orElse("<" + tag + ">"))
+                .filter(term ->
+                        OwnedIri.parse(iriOf(term)).map(OwnedIri::isProvider).orElse(true))
+                .distinct();
+    }
+
+    /** Returns the providers for which a report lists one of a host's tags. */
+    public static List<String> reportedProviders(SelectionReport report, Collection<String> tags) {
+        Set<String> own = new HashSet<>(tags);
+        return providersIn(report.tags().stream()
+                        .map(HostGroup.Condition::tagIn)
+                        .filter(own::contains)
+                        .toList())
+                .toList();
+    }
+
+    /** Returns the facts that count for a host with these tags. */
+    public View viewOf(Collection<String> tags) {
+        return new View(tags);
+    }
+
+    /** If a host states anything about a resource, then what only other hosts state about that resource does not count for it. */
+    public final class View {
+        private final Index own = new Index();
+        private final Set<String> resources;
+        private int steps;
+
+        private View(Collection<String> tags) {
+            conclusionsOf(tags).forEach(own::add);
+            resources = tags.stream()
+                    .flatMap(tag -> Fact.of(tag).stream())
+                    .map(fact -> nameOf(fact.subject()))
+                    .collect(Collectors.toSet());
+        }
+
+        private List<Fact> find(Optional<String> subject, String predicate, Optional<String> object) {
+            checkDeadline.run();
+            Function<Index, Stream<Fact>> matching = index -> index.find(subject, predicate)
+                    .filter(fact -> object.map(fact.object()::equals).orElse(true));
+            List<Fact> ofOthers = matching.apply(ofHosts)
+                    .filter(fact -> !resources.contains(fact.subject()))
+                    .toList();
+            used.addAll(ofOthers);
+            return Stream.of(matching.apply(own), matching.apply(ofOntologies), ofOthers.stream())
+                    .flatMap(Function.identity())
+                    .toList();
+        }
+
+        /**
+         * Returns the values of the tested variables in each way in which a provider matches some patterns. It has one empty map if the
+         * provider matches and no variable is tested.
+         *
+         * @return empty if that takes too many steps
+         */
+        public Optional<Set<Map<String, String>>> matches(String provider, List<String> patterns) {
+            List<Fact> open = patterns.stream()
+                    .map(pattern -> pattern.split(" ", -1))
+                    .map(terms -> new Fact(nameOf(terms[0]), nameOf(terms[1]), nameOf(terms[2])))
+                    .toList();
+            Set<Map<String, String>> found = new HashSet<>();
+            steps = 0;
+            join(open, Map.of(ReportedPatterns.PROVIDER, nameOf(provider)), found);
+            return steps <= STEPS_MAX ? Optional.of(found) : Optional.empty();
+        }
+
+        private void join(List<Fact> patterns, Map<String, String> values, Set<Map<String, String>> found) {
+            if (patterns.isEmpty()) {
+                Map<String, String> tested = new TreeMap<>(values);
+                tested.keySet().removeIf(variable -> !variable.startsWith("$"));
+                found.add(tested);
+                return;
+            }
+            Function<String, Optional<String>> valueOf =
+                    term -> Optional.ofNullable(term.startsWith("<") ? term : values.get(term));
+            // A known subject is an index lookup, and a known object at least keeps the join small.
+            Fact next = Collections.min(
+                    patterns,
+                    Comparator.comparing((Fact pattern) ->
+                                    valueOf.apply(pattern.subject()).isEmpty())
+                            .thenComparing(
+                                    pattern -> valueOf.apply(pattern.object()).isEmpty()));
+            List<Fact> rest = new ArrayList<>(patterns);
+            rest.remove(next);
+            for (Fact fact : find(valueOf.apply(next.subject()), next.predicate(), valueOf.apply(next.object()))) {
+                if (++steps > STEPS_MAX) {
+                    return;
+                }
+                Map<String, String> more = new HashMap<>(values);
+                more.put(next.subject(), fact.subject());
+                more.put(next.object(), fact.object());
+                join(rest, more, found);
+            }
+        }
+
+        /**
+         * Returns the facts that a rule or a path with these terms could read for a provider: those that lead to it, and those that are
+         * reached from it or from one of the terms.
+         */
+        public Set<Fact> reachable(String provider, Set<String> terms) {
+            Optional<String> start = Optional.of(nameOf(provider));
+            Set<String> named =
+                    terms.stream().map(term -> nameOf("<" + term + ">")).collect(Collectors.toSet());
+            List<String> predicates =
+                    Stream.concat(Stream.of(TYPE), named.stream()).toList();
+            Deque<Fact> open = new ArrayDeque<>();
+            for (String predicate : predicates) {
+                List<Fact> ofProvider = find(start, predicate, Optional.empty());
+                open.addAll(ofProvider);
+                open.addAll(find(Optional.empty(), predicate, start));
+                // If the provider has the property too, a named resource with it is a rival, on which it does not
+                // depend.
+                if (ofProvider.isEmpty()) {
+                    named.forEach(term -> open.addAll(find(Optional.of(term), predicate, Optional.empty())));
+                }
+            }
+            Set<Fact> found = new HashSet<>();
+            Set<String> visited = new HashSet<>();
+            while (!open.isEmpty()) {
+                Fact fact = open.remove();
+                boolean isRead = !fact.predicate().equals(TYPE) || named.contains(fact.object());
+                if (isRead && found.add(fact) && visited.add(fact.object())) {
+                    predicates.forEach(
+                            predicate -> open.addAll(find(Optional.of(fact.object()), predicate, Optional.empty())));
+                }
+            }
+            return found;
+        }
+    }
+}
