@@ -2759,12 +2759,12 @@ const Discovery_findWithdrawn_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3468 = input.readListBegin();
-          const _size467 = _rtmp3468.size || 0;
-          for (let _i469 = 0; _i469 < _size467; ++_i469) {
-            let elem470 = null;
-            elem470 = input.readString();
-            this.success.push(elem470);
+          const _rtmp3478 = input.readListBegin();
+          const _size477 = _rtmp3478.size || 0;
+          for (let _i479 = 0; _i479 < _size477; ++_i479) {
+            let elem480 = null;
+            elem480 = input.readString();
+            this.success.push(elem480);
           }
           input.readListEnd();
         } else {
@@ -2817,10 +2817,10 @@ const Discovery_findWithdrawn_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter471 in this.success) {
-        if (this.success.hasOwnProperty(iter471)) {
-          iter471 = this.success[iter471];
-          output.writeString(iter471);
+      for (let iter481 in this.success) {
+        if (this.success.hasOwnProperty(iter481)) {
+          iter481 = this.success[iter481];
+          output.writeString(iter481);
         }
       }
       output.writeListEnd();
@@ -3717,12 +3717,12 @@ const Discovery_explain_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3473 = input.readListBegin();
-          const _size472 = _rtmp3473.size || 0;
-          for (let _i474 = 0; _i474 < _size472; ++_i474) {
-            let elem475 = null;
-            elem475 = input.readString();
-            this.success.push(elem475);
+          const _rtmp3483 = input.readListBegin();
+          const _size482 = _rtmp3483.size || 0;
+          for (let _i484 = 0; _i484 < _size482; ++_i484) {
+            let elem485 = null;
+            elem485 = input.readString();
+            this.success.push(elem485);
           }
           input.readListEnd();
         } else {
@@ -3775,10 +3775,10 @@ const Discovery_explain_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter476 in this.success) {
-        if (this.success.hasOwnProperty(iter476)) {
-          iter476 = this.success[iter476];
-          output.writeString(iter476);
+      for (let iter486 in this.success) {
+        if (this.success.hasOwnProperty(iter486)) {
+          iter486 = this.success[iter486];
+          output.writeString(iter486);
         }
       }
       output.writeListEnd();
@@ -4666,13 +4666,13 @@ const Discovery_listOntologies_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3478 = input.readListBegin();
-          const _size477 = _rtmp3478.size || 0;
-          for (let _i479 = 0; _i479 < _size477; ++_i479) {
-            let elem480 = null;
-            elem480 = new ttypes.OntologyInfo();
-            elem480[Symbol.for("read")](input);
-            this.success.push(elem480);
+          const _rtmp3488 = input.readListBegin();
+          const _size487 = _rtmp3488.size || 0;
+          for (let _i489 = 0; _i489 < _size487; ++_i489) {
+            let elem490 = null;
+            elem490 = new ttypes.OntologyInfo();
+            elem490[Symbol.for("read")](input);
+            this.success.push(elem490);
           }
           input.readListEnd();
         } else {
@@ -4717,10 +4717,10 @@ const Discovery_listOntologies_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter481 in this.success) {
-        if (this.success.hasOwnProperty(iter481)) {
-          iter481 = this.success[iter481];
-          iter481[Symbol.for("write")](output);
+      for (let iter491 in this.success) {
+        if (this.success.hasOwnProperty(iter491)) {
+          iter491 = this.success[iter491];
+          iter491[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -5418,13 +5418,13 @@ const Discovery_members_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3483 = input.readListBegin();
-          const _size482 = _rtmp3483.size || 0;
-          for (let _i484 = 0; _i484 < _size482; ++_i484) {
-            let elem485 = null;
-            elem485 = new ttypes.MemberInfo();
-            elem485[Symbol.for("read")](input);
-            this.success.push(elem485);
+          const _rtmp3493 = input.readListBegin();
+          const _size492 = _rtmp3493.size || 0;
+          for (let _i494 = 0; _i494 < _size492; ++_i494) {
+            let elem495 = null;
+            elem495 = new ttypes.MemberInfo();
+            elem495[Symbol.for("read")](input);
+            this.success.push(elem495);
           }
           input.readListEnd();
         } else {
@@ -5469,10 +5469,10 @@ const Discovery_members_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter486 in this.success) {
-        if (this.success.hasOwnProperty(iter486)) {
-          iter486 = this.success[iter486];
-          iter486[Symbol.for("write")](output);
+      for (let iter496 in this.success) {
+        if (this.success.hasOwnProperty(iter496)) {
+          iter496 = this.success[iter496];
+          iter496[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -5622,12 +5622,12 @@ const Discovery_owners_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3488 = input.readListBegin();
-          const _size487 = _rtmp3488.size || 0;
-          for (let _i489 = 0; _i489 < _size487; ++_i489) {
-            let elem490 = null;
-            elem490 = input.readString();
-            this.success.push(elem490);
+          const _rtmp3498 = input.readListBegin();
+          const _size497 = _rtmp3498.size || 0;
+          for (let _i499 = 0; _i499 < _size497; ++_i499) {
+            let elem500 = null;
+            elem500 = input.readString();
+            this.success.push(elem500);
           }
           input.readListEnd();
         } else {
@@ -5680,10 +5680,10 @@ const Discovery_owners_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter491 in this.success) {
-        if (this.success.hasOwnProperty(iter491)) {
-          iter491 = this.success[iter491];
-          output.writeString(iter491);
+      for (let iter501 in this.success) {
+        if (this.success.hasOwnProperty(iter501)) {
+          iter501 = this.success[iter501];
+          output.writeString(iter501);
         }
       }
       output.writeListEnd();
@@ -6673,12 +6673,12 @@ const Discovery_importConceptHistory_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3493 = input.readListBegin();
-          const _size492 = _rtmp3493.size || 0;
-          for (let _i494 = 0; _i494 < _size492; ++_i494) {
-            let elem495 = null;
-            elem495 = input.readString();
-            this.success.push(elem495);
+          const _rtmp3503 = input.readListBegin();
+          const _size502 = _rtmp3503.size || 0;
+          for (let _i504 = 0; _i504 < _size502; ++_i504) {
+            let elem505 = null;
+            elem505 = input.readString();
+            this.success.push(elem505);
           }
           input.readListEnd();
         } else {
@@ -6731,10 +6731,10 @@ const Discovery_importConceptHistory_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter496 in this.success) {
-        if (this.success.hasOwnProperty(iter496)) {
-          iter496 = this.success[iter496];
-          output.writeString(iter496);
+      for (let iter506 in this.success) {
+        if (this.success.hasOwnProperty(iter506)) {
+          iter506 = this.success[iter506];
+          output.writeString(iter506);
         }
       }
       output.writeListEnd();
@@ -6876,13 +6876,13 @@ const Discovery_listNamespaces_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3498 = input.readListBegin();
-          const _size497 = _rtmp3498.size || 0;
-          for (let _i499 = 0; _i499 < _size497; ++_i499) {
-            let elem500 = null;
-            elem500 = new ttypes.NamespaceStatus();
-            elem500[Symbol.for("read")](input);
-            this.success.push(elem500);
+          const _rtmp3508 = input.readListBegin();
+          const _size507 = _rtmp3508.size || 0;
+          for (let _i509 = 0; _i509 < _size507; ++_i509) {
+            let elem510 = null;
+            elem510 = new ttypes.NamespaceStatus();
+            elem510[Symbol.for("read")](input);
+            this.success.push(elem510);
           }
           input.readListEnd();
         } else {
@@ -6935,10 +6935,10 @@ const Discovery_listNamespaces_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter501 in this.success) {
-        if (this.success.hasOwnProperty(iter501)) {
-          iter501 = this.success[iter501];
-          iter501[Symbol.for("write")](output);
+      for (let iter511 in this.success) {
+        if (this.success.hasOwnProperty(iter511)) {
+          iter511 = this.success[iter511];
+          iter511[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7185,13 +7185,13 @@ const Discovery_putNamespaces_args = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.definitions = [];
-          const _rtmp3503 = input.readListBegin();
-          const _size502 = _rtmp3503.size || 0;
-          for (let _i504 = 0; _i504 < _size502; ++_i504) {
-            let elem505 = null;
-            elem505 = new ttypes.NamespaceDefinition();
-            elem505[Symbol.for("read")](input);
-            this.definitions.push(elem505);
+          const _rtmp3513 = input.readListBegin();
+          const _size512 = _rtmp3513.size || 0;
+          for (let _i514 = 0; _i514 < _size512; ++_i514) {
+            let elem515 = null;
+            elem515 = new ttypes.NamespaceDefinition();
+            elem515[Symbol.for("read")](input);
+            this.definitions.push(elem515);
           }
           input.readListEnd();
         } else {
@@ -7220,10 +7220,10 @@ const Discovery_putNamespaces_args = class {
     if (this.definitions !== null && this.definitions !== undefined) {
       output.writeFieldBegin('definitions', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.definitions.length);
-      for (let iter506 in this.definitions) {
-        if (this.definitions.hasOwnProperty(iter506)) {
-          iter506 = this.definitions[iter506];
-          iter506[Symbol.for("write")](output);
+      for (let iter516 in this.definitions) {
+        if (this.definitions.hasOwnProperty(iter516)) {
+          iter516 = this.definitions[iter516];
+          iter516[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7839,13 +7839,13 @@ const Discovery_listTokens_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3508 = input.readListBegin();
-          const _size507 = _rtmp3508.size || 0;
-          for (let _i509 = 0; _i509 < _size507; ++_i509) {
-            let elem510 = null;
-            elem510 = new ttypes.TokenInfo();
-            elem510[Symbol.for("read")](input);
-            this.success.push(elem510);
+          const _rtmp3518 = input.readListBegin();
+          const _size517 = _rtmp3518.size || 0;
+          for (let _i519 = 0; _i519 < _size517; ++_i519) {
+            let elem520 = null;
+            elem520 = new ttypes.TokenInfo();
+            elem520[Symbol.for("read")](input);
+            this.success.push(elem520);
           }
           input.readListEnd();
         } else {
@@ -7890,10 +7890,10 @@ const Discovery_listTokens_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter511 in this.success) {
-        if (this.success.hasOwnProperty(iter511)) {
-          iter511 = this.success[iter511];
-          iter511[Symbol.for("write")](output);
+      for (let iter521 in this.success) {
+        if (this.success.hasOwnProperty(iter521)) {
+          iter521 = this.success[iter521];
+          iter521[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -8038,12 +8038,12 @@ const Discovery_revokeToken_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3513 = input.readListBegin();
-          const _size512 = _rtmp3513.size || 0;
-          for (let _i514 = 0; _i514 < _size512; ++_i514) {
-            let elem515 = null;
-            elem515 = input.readString();
-            this.success.push(elem515);
+          const _rtmp3523 = input.readListBegin();
+          const _size522 = _rtmp3523.size || 0;
+          for (let _i524 = 0; _i524 < _size522; ++_i524) {
+            let elem525 = null;
+            elem525 = input.readString();
+            this.success.push(elem525);
           }
           input.readListEnd();
         } else {
@@ -8104,10 +8104,10 @@ const Discovery_revokeToken_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter516 in this.success) {
-        if (this.success.hasOwnProperty(iter516)) {
-          iter516 = this.success[iter516];
-          output.writeString(iter516);
+      for (let iter526 in this.success) {
+        if (this.success.hasOwnProperty(iter526)) {
+          iter526 = this.success[iter526];
+          output.writeString(iter526);
         }
       }
       output.writeListEnd();

@@ -7007,6 +7007,8 @@ const ReportedSelection = module.exports.ReportedSelection = class {
     this.tags = null;
     this.terms = null;
     this.judged = null;
+    this.patterns = null;
+    this.patternsComplete = null;
     if (args) {
       if (args.questionId !== undefined && args.questionId !== null) {
         this.questionId = args.questionId;
@@ -7045,6 +7047,12 @@ const ReportedSelection = module.exports.ReportedSelection = class {
         this.judged = Thrift.copyList(args.judged, [null]);
       } else {
         throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field judged is unset!');
+      }
+      if (args.patterns !== undefined && args.patterns !== null) {
+        this.patterns = Thrift.copyList(args.patterns, [Thrift.copyList, null]);
+      }
+      if (args.patternsComplete !== undefined && args.patternsComplete !== null) {
+        this.patternsComplete = args.patternsComplete;
       }
     }
   }
@@ -7140,6 +7148,36 @@ const ReportedSelection = module.exports.ReportedSelection = class {
           input.skip(ftype);
         }
         break;
+        case 9:
+        if (ftype == Thrift.Type.LIST) {
+          this.patterns = [];
+          const _rtmp3211 = input.readListBegin();
+          const _size210 = _rtmp3211.size || 0;
+          for (let _i212 = 0; _i212 < _size210; ++_i212) {
+            let elem213 = null;
+            elem213 = [];
+            const _rtmp3215 = input.readListBegin();
+            const _size214 = _rtmp3215.size || 0;
+            for (let _i216 = 0; _i216 < _size214; ++_i216) {
+              let elem217 = null;
+              elem217 = input.readString();
+              elem213.push(elem217);
+            }
+            input.readListEnd();
+            this.patterns.push(elem213);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 10:
+        if (ftype == Thrift.Type.BOOL) {
+          this.patternsComplete = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -7179,10 +7217,10 @@ const ReportedSelection = module.exports.ReportedSelection = class {
     if (this.tags !== null && this.tags !== undefined) {
       output.writeFieldBegin('tags', Thrift.Type.LIST, 6);
       output.writeListBegin(Thrift.Type.STRING, this.tags.length);
-      for (let iter210 in this.tags) {
-        if (this.tags.hasOwnProperty(iter210)) {
-          iter210 = this.tags[iter210];
-          output.writeString(iter210);
+      for (let iter218 in this.tags) {
+        if (this.tags.hasOwnProperty(iter218)) {
+          iter218 = this.tags[iter218];
+          output.writeString(iter218);
         }
       }
       output.writeListEnd();
@@ -7191,10 +7229,10 @@ const ReportedSelection = module.exports.ReportedSelection = class {
     if (this.terms !== null && this.terms !== undefined) {
       output.writeFieldBegin('terms', Thrift.Type.LIST, 7);
       output.writeListBegin(Thrift.Type.STRING, this.terms.length);
-      for (let iter211 in this.terms) {
-        if (this.terms.hasOwnProperty(iter211)) {
-          iter211 = this.terms[iter211];
-          output.writeString(iter211);
+      for (let iter219 in this.terms) {
+        if (this.terms.hasOwnProperty(iter219)) {
+          iter219 = this.terms[iter219];
+          output.writeString(iter219);
         }
       }
       output.writeListEnd();
@@ -7203,13 +7241,37 @@ const ReportedSelection = module.exports.ReportedSelection = class {
     if (this.judged !== null && this.judged !== undefined) {
       output.writeFieldBegin('judged', Thrift.Type.LIST, 8);
       output.writeListBegin(Thrift.Type.I64, this.judged.length);
-      for (let iter212 in this.judged) {
-        if (this.judged.hasOwnProperty(iter212)) {
-          iter212 = this.judged[iter212];
-          output.writeI64(iter212);
+      for (let iter220 in this.judged) {
+        if (this.judged.hasOwnProperty(iter220)) {
+          iter220 = this.judged[iter220];
+          output.writeI64(iter220);
         }
       }
       output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.patterns !== null && this.patterns !== undefined) {
+      output.writeFieldBegin('patterns', Thrift.Type.LIST, 9);
+      output.writeListBegin(Thrift.Type.LIST, this.patterns.length);
+      for (let iter221 in this.patterns) {
+        if (this.patterns.hasOwnProperty(iter221)) {
+          iter221 = this.patterns[iter221];
+          output.writeListBegin(Thrift.Type.STRING, iter221.length);
+          for (let iter222 in iter221) {
+            if (iter221.hasOwnProperty(iter222)) {
+              iter222 = iter221[iter222];
+              output.writeString(iter222);
+            }
+          }
+          output.writeListEnd();
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.patternsComplete !== null && this.patternsComplete !== undefined) {
+      output.writeFieldBegin('patternsComplete', Thrift.Type.BOOL, 10);
+      output.writeBool(this.patternsComplete);
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -7269,12 +7331,12 @@ const ReportSelectionQuery = module.exports.ReportSelectionQuery = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3214 = input.readListBegin();
-          const _size213 = _rtmp3214.size || 0;
-          for (let _i215 = 0; _i215 < _size213; ++_i215) {
-            let elem216 = null;
-            elem216 = input.readString();
-            this.services.push(elem216);
+          const _rtmp3224 = input.readListBegin();
+          const _size223 = _rtmp3224.size || 0;
+          for (let _i225 = 0; _i225 < _size223; ++_i225) {
+            let elem226 = null;
+            elem226 = input.readString();
+            this.services.push(elem226);
           }
           input.readListEnd();
         } else {
@@ -7322,10 +7384,10 @@ const ReportSelectionQuery = module.exports.ReportSelectionQuery = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter217 in this.services) {
-        if (this.services.hasOwnProperty(iter217)) {
-          iter217 = this.services[iter217];
-          output.writeString(iter217);
+      for (let iter227 in this.services) {
+        if (this.services.hasOwnProperty(iter227)) {
+          iter227 = this.services[iter227];
+          output.writeString(iter227);
         }
       }
       output.writeListEnd();
@@ -7395,13 +7457,13 @@ const CallersResult = module.exports.CallersResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.callers = [];
-          const _rtmp3219 = input.readListBegin();
-          const _size218 = _rtmp3219.size || 0;
-          for (let _i220 = 0; _i220 < _size218; ++_i220) {
-            let elem221 = null;
-            elem221 = new ttypes.CallerInfo();
-            elem221[Symbol.for("read")](input);
-            this.callers.push(elem221);
+          const _rtmp3229 = input.readListBegin();
+          const _size228 = _rtmp3229.size || 0;
+          for (let _i230 = 0; _i230 < _size228; ++_i230) {
+            let elem231 = null;
+            elem231 = new ttypes.CallerInfo();
+            elem231[Symbol.for("read")](input);
+            this.callers.push(elem231);
           }
           input.readListEnd();
         } else {
@@ -7425,12 +7487,12 @@ const CallersResult = module.exports.CallersResult = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.incomplete = [];
-          const _rtmp3223 = input.readListBegin();
-          const _size222 = _rtmp3223.size || 0;
-          for (let _i224 = 0; _i224 < _size222; ++_i224) {
-            let elem225 = null;
-            elem225 = input.readString();
-            this.incomplete.push(elem225);
+          const _rtmp3233 = input.readListBegin();
+          const _size232 = _rtmp3233.size || 0;
+          for (let _i234 = 0; _i234 < _size232; ++_i234) {
+            let elem235 = null;
+            elem235 = input.readString();
+            this.incomplete.push(elem235);
           }
           input.readListEnd();
         } else {
@@ -7451,10 +7513,10 @@ const CallersResult = module.exports.CallersResult = class {
     if (this.callers !== null && this.callers !== undefined) {
       output.writeFieldBegin('callers', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.callers.length);
-      for (let iter226 in this.callers) {
-        if (this.callers.hasOwnProperty(iter226)) {
-          iter226 = this.callers[iter226];
-          iter226[Symbol.for("write")](output);
+      for (let iter236 in this.callers) {
+        if (this.callers.hasOwnProperty(iter236)) {
+          iter236 = this.callers[iter236];
+          iter236[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7473,10 +7535,10 @@ const CallersResult = module.exports.CallersResult = class {
     if (this.incomplete !== null && this.incomplete !== undefined) {
       output.writeFieldBegin('incomplete', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.incomplete.length);
-      for (let iter227 in this.incomplete) {
-        if (this.incomplete.hasOwnProperty(iter227)) {
-          iter227 = this.incomplete[iter227];
-          output.writeString(iter227);
+      for (let iter237 in this.incomplete) {
+        if (this.incomplete.hasOwnProperty(iter237)) {
+          iter237 = this.incomplete[iter237];
+          output.writeString(iter237);
         }
       }
       output.writeListEnd();
@@ -7553,12 +7615,12 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.instanceIds = [];
-          const _rtmp3229 = input.readListBegin();
-          const _size228 = _rtmp3229.size || 0;
-          for (let _i230 = 0; _i230 < _size228; ++_i230) {
-            let elem231 = null;
-            elem231 = input.readString();
-            this.instanceIds.push(elem231);
+          const _rtmp3239 = input.readListBegin();
+          const _size238 = _rtmp3239.size || 0;
+          for (let _i240 = 0; _i240 < _size238; ++_i240) {
+            let elem241 = null;
+            elem241 = input.readString();
+            this.instanceIds.push(elem241);
           }
           input.readListEnd();
         } else {
@@ -7625,12 +7687,12 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
         case 11:
         if (ftype == Thrift.Type.LIST) {
           this.ignoreCallers = [];
-          const _rtmp3233 = input.readListBegin();
-          const _size232 = _rtmp3233.size || 0;
-          for (let _i234 = 0; _i234 < _size232; ++_i234) {
-            let elem235 = null;
-            elem235 = input.readString();
-            this.ignoreCallers.push(elem235);
+          const _rtmp3243 = input.readListBegin();
+          const _size242 = _rtmp3243.size || 0;
+          for (let _i244 = 0; _i244 < _size242; ++_i244) {
+            let elem245 = null;
+            elem245 = input.readString();
+            this.ignoreCallers.push(elem245);
           }
           input.readListEnd();
         } else {
@@ -7658,10 +7720,10 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
     if (this.instanceIds !== null && this.instanceIds !== undefined) {
       output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
-      for (let iter236 in this.instanceIds) {
-        if (this.instanceIds.hasOwnProperty(iter236)) {
-          iter236 = this.instanceIds[iter236];
-          output.writeString(iter236);
+      for (let iter246 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter246)) {
+          iter246 = this.instanceIds[iter246];
+          output.writeString(iter246);
         }
       }
       output.writeListEnd();
@@ -7710,10 +7772,10 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
     if (this.ignoreCallers !== null && this.ignoreCallers !== undefined) {
       output.writeFieldBegin('ignoreCallers', Thrift.Type.LIST, 11);
       output.writeListBegin(Thrift.Type.STRING, this.ignoreCallers.length);
-      for (let iter237 in this.ignoreCallers) {
-        if (this.ignoreCallers.hasOwnProperty(iter237)) {
-          iter237 = this.ignoreCallers[iter237];
-          output.writeString(iter237);
+      for (let iter247 in this.ignoreCallers) {
+        if (this.ignoreCallers.hasOwnProperty(iter247)) {
+          iter247 = this.ignoreCallers[iter247];
+          output.writeString(iter247);
         }
       }
       output.writeListEnd();
@@ -7840,13 +7902,13 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.strandedCallers = [];
-          const _rtmp3239 = input.readListBegin();
-          const _size238 = _rtmp3239.size || 0;
-          for (let _i240 = 0; _i240 < _size238; ++_i240) {
-            let elem241 = null;
-            elem241 = new ttypes.CallerInfo();
-            elem241[Symbol.for("read")](input);
-            this.strandedCallers.push(elem241);
+          const _rtmp3249 = input.readListBegin();
+          const _size248 = _rtmp3249.size || 0;
+          for (let _i250 = 0; _i250 < _size248; ++_i250) {
+            let elem251 = null;
+            elem251 = new ttypes.CallerInfo();
+            elem251[Symbol.for("read")](input);
+            this.strandedCallers.push(elem251);
           }
           input.readListEnd();
         } else {
@@ -7856,13 +7918,13 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.doubts = [];
-          const _rtmp3243 = input.readListBegin();
-          const _size242 = _rtmp3243.size || 0;
-          for (let _i244 = 0; _i244 < _size242; ++_i244) {
-            let elem245 = null;
-            elem245 = new ttypes.ChangeDoubt();
-            elem245[Symbol.for("read")](input);
-            this.doubts.push(elem245);
+          const _rtmp3253 = input.readListBegin();
+          const _size252 = _rtmp3253.size || 0;
+          for (let _i254 = 0; _i254 < _size252; ++_i254) {
+            let elem255 = null;
+            elem255 = new ttypes.ChangeDoubt();
+            elem255[Symbol.for("read")](input);
+            this.doubts.push(elem255);
           }
           input.readListEnd();
         } else {
@@ -7879,12 +7941,12 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.changedIds = [];
-          const _rtmp3247 = input.readListBegin();
-          const _size246 = _rtmp3247.size || 0;
-          for (let _i248 = 0; _i248 < _size246; ++_i248) {
-            let elem249 = null;
-            elem249 = input.readString();
-            this.changedIds.push(elem249);
+          const _rtmp3257 = input.readListBegin();
+          const _size256 = _rtmp3257.size || 0;
+          for (let _i258 = 0; _i258 < _size256; ++_i258) {
+            let elem259 = null;
+            elem259 = input.readString();
+            this.changedIds.push(elem259);
           }
           input.readListEnd();
         } else {
@@ -7905,10 +7967,10 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
     if (this.strandedCallers !== null && this.strandedCallers !== undefined) {
       output.writeFieldBegin('strandedCallers', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.strandedCallers.length);
-      for (let iter250 in this.strandedCallers) {
-        if (this.strandedCallers.hasOwnProperty(iter250)) {
-          iter250 = this.strandedCallers[iter250];
-          iter250[Symbol.for("write")](output);
+      for (let iter260 in this.strandedCallers) {
+        if (this.strandedCallers.hasOwnProperty(iter260)) {
+          iter260 = this.strandedCallers[iter260];
+          iter260[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7917,10 +7979,10 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
     if (this.doubts !== null && this.doubts !== undefined) {
       output.writeFieldBegin('doubts', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.doubts.length);
-      for (let iter251 in this.doubts) {
-        if (this.doubts.hasOwnProperty(iter251)) {
-          iter251 = this.doubts[iter251];
-          iter251[Symbol.for("write")](output);
+      for (let iter261 in this.doubts) {
+        if (this.doubts.hasOwnProperty(iter261)) {
+          iter261 = this.doubts[iter261];
+          iter261[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7934,10 +7996,10 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
     if (this.changedIds !== null && this.changedIds !== undefined) {
       output.writeFieldBegin('changedIds', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.changedIds.length);
-      for (let iter252 in this.changedIds) {
-        if (this.changedIds.hasOwnProperty(iter252)) {
-          iter252 = this.changedIds[iter252];
-          output.writeString(iter252);
+      for (let iter262 in this.changedIds) {
+        if (this.changedIds.hasOwnProperty(iter262)) {
+          iter262 = this.changedIds[iter262];
+          output.writeString(iter262);
         }
       }
       output.writeListEnd();
@@ -8156,12 +8218,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.added = [];
-          const _rtmp3254 = input.readListBegin();
-          const _size253 = _rtmp3254.size || 0;
-          for (let _i255 = 0; _i255 < _size253; ++_i255) {
-            let elem256 = null;
-            elem256 = input.readString();
-            this.added.push(elem256);
+          const _rtmp3264 = input.readListBegin();
+          const _size263 = _rtmp3264.size || 0;
+          for (let _i265 = 0; _i265 < _size263; ++_i265) {
+            let elem266 = null;
+            elem266 = input.readString();
+            this.added.push(elem266);
           }
           input.readListEnd();
         } else {
@@ -8171,12 +8233,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3258 = input.readListBegin();
-          const _size257 = _rtmp3258.size || 0;
-          for (let _i259 = 0; _i259 < _size257; ++_i259) {
-            let elem260 = null;
-            elem260 = input.readString();
-            this.removed.push(elem260);
+          const _rtmp3268 = input.readListBegin();
+          const _size267 = _rtmp3268.size || 0;
+          for (let _i269 = 0; _i269 < _size267; ++_i269) {
+            let elem270 = null;
+            elem270 = input.readString();
+            this.removed.push(elem270);
           }
           input.readListEnd();
         } else {
@@ -8221,12 +8283,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 8:
         if (ftype == Thrift.Type.LIST) {
           this.buckets = [];
-          const _rtmp3262 = input.readListBegin();
-          const _size261 = _rtmp3262.size || 0;
-          for (let _i263 = 0; _i263 < _size261; ++_i263) {
-            let elem264 = null;
-            elem264 = input.readI32();
-            this.buckets.push(elem264);
+          const _rtmp3272 = input.readListBegin();
+          const _size271 = _rtmp3272.size || 0;
+          for (let _i273 = 0; _i273 < _size271; ++_i273) {
+            let elem274 = null;
+            elem274 = input.readI32();
+            this.buckets.push(elem274);
           }
           input.readListEnd();
         } else {
@@ -8247,10 +8309,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.added !== null && this.added !== undefined) {
       output.writeFieldBegin('added', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.added.length);
-      for (let iter265 in this.added) {
-        if (this.added.hasOwnProperty(iter265)) {
-          iter265 = this.added[iter265];
-          output.writeString(iter265);
+      for (let iter275 in this.added) {
+        if (this.added.hasOwnProperty(iter275)) {
+          iter275 = this.added[iter275];
+          output.writeString(iter275);
         }
       }
       output.writeListEnd();
@@ -8259,10 +8321,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter266 in this.removed) {
-        if (this.removed.hasOwnProperty(iter266)) {
-          iter266 = this.removed[iter266];
-          output.writeString(iter266);
+      for (let iter276 in this.removed) {
+        if (this.removed.hasOwnProperty(iter276)) {
+          iter276 = this.removed[iter276];
+          output.writeString(iter276);
         }
       }
       output.writeListEnd();
@@ -8296,10 +8358,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.buckets !== null && this.buckets !== undefined) {
       output.writeFieldBegin('buckets', Thrift.Type.LIST, 8);
       output.writeListBegin(Thrift.Type.I32, this.buckets.length);
-      for (let iter267 in this.buckets) {
-        if (this.buckets.hasOwnProperty(iter267)) {
-          iter267 = this.buckets[iter267];
-          output.writeI32(iter267);
+      for (let iter277 in this.buckets) {
+        if (this.buckets.hasOwnProperty(iter277)) {
+          iter277 = this.buckets[iter277];
+          output.writeI32(iter277);
         }
       }
       output.writeListEnd();
@@ -8342,12 +8404,12 @@ const WatchTarget = module.exports.WatchTarget = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.serviceTags = [];
-          const _rtmp3269 = input.readListBegin();
-          const _size268 = _rtmp3269.size || 0;
-          for (let _i270 = 0; _i270 < _size268; ++_i270) {
-            let elem271 = null;
-            elem271 = input.readString();
-            this.serviceTags.push(elem271);
+          const _rtmp3279 = input.readListBegin();
+          const _size278 = _rtmp3279.size || 0;
+          for (let _i280 = 0; _i280 < _size278; ++_i280) {
+            let elem281 = null;
+            elem281 = input.readString();
+            this.serviceTags.push(elem281);
           }
           input.readListEnd();
         } else {
@@ -8384,10 +8446,10 @@ const WatchTarget = module.exports.WatchTarget = class {
     if (this.serviceTags !== null && this.serviceTags !== undefined) {
       output.writeFieldBegin('serviceTags', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.serviceTags.length);
-      for (let iter272 in this.serviceTags) {
-        if (this.serviceTags.hasOwnProperty(iter272)) {
-          iter272 = this.serviceTags[iter272];
-          output.writeString(iter272);
+      for (let iter282 in this.serviceTags) {
+        if (this.serviceTags.hasOwnProperty(iter282)) {
+          iter282 = this.serviceTags[iter282];
+          output.writeString(iter282);
         }
       }
       output.writeListEnd();
@@ -8458,12 +8520,12 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.instanceIds = [];
-          const _rtmp3274 = input.readListBegin();
-          const _size273 = _rtmp3274.size || 0;
-          for (let _i275 = 0; _i275 < _size273; ++_i275) {
-            let elem276 = null;
-            elem276 = input.readString();
-            this.instanceIds.push(elem276);
+          const _rtmp3284 = input.readListBegin();
+          const _size283 = _rtmp3284.size || 0;
+          for (let _i285 = 0; _i285 < _size283; ++_i285) {
+            let elem286 = null;
+            elem286 = input.readString();
+            this.instanceIds.push(elem286);
           }
           input.readListEnd();
         } else {
@@ -8511,14 +8573,14 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
         case 15:
         if (ftype == Thrift.Type.MAP) {
           this.listedUnder = {};
-          const _rtmp3278 = input.readMapBegin();
-          const _size277 = _rtmp3278.size || 0;
-          for (let _i279 = 0; _i279 < _size277; ++_i279) {
-            let key280 = null;
-            let val281 = null;
-            key280 = input.readString();
-            val281 = input.readString();
-            Object.defineProperty(this.listedUnder, key280, { value: val281, configurable: true, enumerable: true, writable: true });
+          const _rtmp3288 = input.readMapBegin();
+          const _size287 = _rtmp3288.size || 0;
+          for (let _i289 = 0; _i289 < _size287; ++_i289) {
+            let key290 = null;
+            let val291 = null;
+            key290 = input.readString();
+            val291 = input.readString();
+            Object.defineProperty(this.listedUnder, key290, { value: val291, configurable: true, enumerable: true, writable: true });
           }
           input.readMapEnd();
         } else {
@@ -8539,10 +8601,10 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
     if (this.instanceIds !== null && this.instanceIds !== undefined) {
       output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
-      for (let iter282 in this.instanceIds) {
-        if (this.instanceIds.hasOwnProperty(iter282)) {
-          iter282 = this.instanceIds[iter282];
-          output.writeString(iter282);
+      for (let iter292 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter292)) {
+          iter292 = this.instanceIds[iter292];
+          output.writeString(iter292);
         }
       }
       output.writeListEnd();
@@ -8576,11 +8638,11 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
     if (this.listedUnder !== null && this.listedUnder !== undefined) {
       output.writeFieldBegin('listedUnder', Thrift.Type.MAP, 15);
       output.writeMapBegin(Thrift.Type.STRING, Thrift.Type.STRING, Thrift.objectLength(this.listedUnder));
-      for (let kiter283 in this.listedUnder) {
-        if (Object.hasOwn(this.listedUnder, kiter283)) {
-          let viter284 = this.listedUnder[kiter283];
-          output.writeString(kiter283);
-          output.writeString(viter284);
+      for (let kiter293 in this.listedUnder) {
+        if (Object.hasOwn(this.listedUnder, kiter293)) {
+          let viter294 = this.listedUnder[kiter293];
+          output.writeString(kiter293);
+          output.writeString(viter294);
         }
       }
       output.writeMapEnd();
@@ -8835,13 +8897,13 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.ranges = [];
-          const _rtmp3286 = input.readListBegin();
-          const _size285 = _rtmp3286.size || 0;
-          for (let _i287 = 0; _i287 < _size285; ++_i287) {
-            let elem288 = null;
-            elem288 = new ttypes.RowRange();
-            elem288[Symbol.for("read")](input);
-            this.ranges.push(elem288);
+          const _rtmp3296 = input.readListBegin();
+          const _size295 = _rtmp3296.size || 0;
+          for (let _i297 = 0; _i297 < _size295; ++_i297) {
+            let elem298 = null;
+            elem298 = new ttypes.RowRange();
+            elem298[Symbol.for("read")](input);
+            this.ranges.push(elem298);
           }
           input.readListEnd();
         } else {
@@ -8851,12 +8913,12 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3290 = input.readListBegin();
-          const _size289 = _rtmp3290.size || 0;
-          for (let _i291 = 0; _i291 < _size289; ++_i291) {
-            let elem292 = null;
-            elem292 = input.readString();
-            this.removed.push(elem292);
+          const _rtmp3300 = input.readListBegin();
+          const _size299 = _rtmp3300.size || 0;
+          for (let _i301 = 0; _i301 < _size299; ++_i301) {
+            let elem302 = null;
+            elem302 = input.readString();
+            this.removed.push(elem302);
           }
           input.readListEnd();
         } else {
@@ -8887,10 +8949,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.ranges !== null && this.ranges !== undefined) {
       output.writeFieldBegin('ranges', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRUCT, this.ranges.length);
-      for (let iter293 in this.ranges) {
-        if (this.ranges.hasOwnProperty(iter293)) {
-          iter293 = this.ranges[iter293];
-          iter293[Symbol.for("write")](output);
+      for (let iter303 in this.ranges) {
+        if (this.ranges.hasOwnProperty(iter303)) {
+          iter303 = this.ranges[iter303];
+          iter303[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -8899,10 +8961,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter294 in this.removed) {
-        if (this.removed.hasOwnProperty(iter294)) {
-          iter294 = this.removed[iter294];
-          output.writeString(iter294);
+      for (let iter304 in this.removed) {
+        if (this.removed.hasOwnProperty(iter304)) {
+          iter304 = this.removed[iter304];
+          output.writeString(iter304);
         }
       }
       output.writeListEnd();
@@ -9427,12 +9489,12 @@ const OntologyEffect = module.exports.OntologyEffect = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.examples = [];
-          const _rtmp3296 = input.readListBegin();
-          const _size295 = _rtmp3296.size || 0;
-          for (let _i297 = 0; _i297 < _size295; ++_i297) {
-            let elem298 = null;
-            elem298 = input.readString();
-            this.examples.push(elem298);
+          const _rtmp3306 = input.readListBegin();
+          const _size305 = _rtmp3306.size || 0;
+          for (let _i307 = 0; _i307 < _size305; ++_i307) {
+            let elem308 = null;
+            elem308 = input.readString();
+            this.examples.push(elem308);
           }
           input.readListEnd();
         } else {
@@ -9463,10 +9525,10 @@ const OntologyEffect = module.exports.OntologyEffect = class {
     if (this.examples !== null && this.examples !== undefined) {
       output.writeFieldBegin('examples', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.examples.length);
-      for (let iter299 in this.examples) {
-        if (this.examples.hasOwnProperty(iter299)) {
-          iter299 = this.examples[iter299];
-          output.writeString(iter299);
+      for (let iter309 in this.examples) {
+        if (this.examples.hasOwnProperty(iter309)) {
+          iter309 = this.examples[iter309];
+          output.writeString(iter309);
         }
       }
       output.writeListEnd();
@@ -9600,12 +9662,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 6:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3301 = input.readListBegin();
-          const _size300 = _rtmp3301.size || 0;
-          for (let _i302 = 0; _i302 < _size300; ++_i302) {
-            let elem303 = null;
-            elem303 = input.readString();
-            this.services.push(elem303);
+          const _rtmp3311 = input.readListBegin();
+          const _size310 = _rtmp3311.size || 0;
+          for (let _i312 = 0; _i312 < _size310; ++_i312) {
+            let elem313 = null;
+            elem313 = input.readString();
+            this.services.push(elem313);
           }
           input.readListEnd();
         } else {
@@ -9615,12 +9677,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 7:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3305 = input.readListBegin();
-          const _size304 = _rtmp3305.size || 0;
-          for (let _i306 = 0; _i306 < _size304; ++_i306) {
-            let elem307 = null;
-            elem307 = input.readString();
-            this.tokens.push(elem307);
+          const _rtmp3315 = input.readListBegin();
+          const _size314 = _rtmp3315.size || 0;
+          for (let _i316 = 0; _i316 < _size314; ++_i316) {
+            let elem317 = null;
+            elem317 = input.readString();
+            this.tokens.push(elem317);
           }
           input.readListEnd();
         } else {
@@ -9630,12 +9692,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 8:
         if (ftype == Thrift.Type.LIST) {
           this.watches = [];
-          const _rtmp3309 = input.readListBegin();
-          const _size308 = _rtmp3309.size || 0;
-          for (let _i310 = 0; _i310 < _size308; ++_i310) {
-            let elem311 = null;
-            elem311 = input.readString();
-            this.watches.push(elem311);
+          const _rtmp3319 = input.readListBegin();
+          const _size318 = _rtmp3319.size || 0;
+          for (let _i320 = 0; _i320 < _size318; ++_i320) {
+            let elem321 = null;
+            elem321 = input.readString();
+            this.watches.push(elem321);
           }
           input.readListEnd();
         } else {
@@ -9645,12 +9707,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.callers = [];
-          const _rtmp3313 = input.readListBegin();
-          const _size312 = _rtmp3313.size || 0;
-          for (let _i314 = 0; _i314 < _size312; ++_i314) {
-            let elem315 = null;
-            elem315 = input.readString();
-            this.callers.push(elem315);
+          const _rtmp3323 = input.readListBegin();
+          const _size322 = _rtmp3323.size || 0;
+          for (let _i324 = 0; _i324 < _size322; ++_i324) {
+            let elem325 = null;
+            elem325 = input.readString();
+            this.callers.push(elem325);
           }
           input.readListEnd();
         } else {
@@ -9724,10 +9786,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 6);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter316 in this.services) {
-        if (this.services.hasOwnProperty(iter316)) {
-          iter316 = this.services[iter316];
-          output.writeString(iter316);
+      for (let iter326 in this.services) {
+        if (this.services.hasOwnProperty(iter326)) {
+          iter326 = this.services[iter326];
+          output.writeString(iter326);
         }
       }
       output.writeListEnd();
@@ -9736,10 +9798,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 7);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter317 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter317)) {
-          iter317 = this.tokens[iter317];
-          output.writeString(iter317);
+      for (let iter327 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter327)) {
+          iter327 = this.tokens[iter327];
+          output.writeString(iter327);
         }
       }
       output.writeListEnd();
@@ -9748,10 +9810,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.watches !== null && this.watches !== undefined) {
       output.writeFieldBegin('watches', Thrift.Type.LIST, 8);
       output.writeListBegin(Thrift.Type.STRING, this.watches.length);
-      for (let iter318 in this.watches) {
-        if (this.watches.hasOwnProperty(iter318)) {
-          iter318 = this.watches[iter318];
-          output.writeString(iter318);
+      for (let iter328 in this.watches) {
+        if (this.watches.hasOwnProperty(iter328)) {
+          iter328 = this.watches[iter328];
+          output.writeString(iter328);
         }
       }
       output.writeListEnd();
@@ -9760,10 +9822,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.callers !== null && this.callers !== undefined) {
       output.writeFieldBegin('callers', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRING, this.callers.length);
-      for (let iter319 in this.callers) {
-        if (this.callers.hasOwnProperty(iter319)) {
-          iter319 = this.callers[iter319];
-          output.writeString(iter319);
+      for (let iter329 in this.callers) {
+        if (this.callers.hasOwnProperty(iter329)) {
+          iter329 = this.callers[iter329];
+          output.writeString(iter329);
         }
       }
       output.writeListEnd();
@@ -9851,13 +9913,13 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.changes = [];
-          const _rtmp3321 = input.readListBegin();
-          const _size320 = _rtmp3321.size || 0;
-          for (let _i322 = 0; _i322 < _size320; ++_i322) {
-            let elem323 = null;
-            elem323 = new ttypes.ImpactChange();
-            elem323[Symbol.for("read")](input);
-            this.changes.push(elem323);
+          const _rtmp3331 = input.readListBegin();
+          const _size330 = _rtmp3331.size || 0;
+          for (let _i332 = 0; _i332 < _size330; ++_i332) {
+            let elem333 = null;
+            elem333 = new ttypes.ImpactChange();
+            elem333[Symbol.for("read")](input);
+            this.changes.push(elem333);
           }
           input.readListEnd();
         } else {
@@ -9881,12 +9943,12 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.incomplete = [];
-          const _rtmp3325 = input.readListBegin();
-          const _size324 = _rtmp3325.size || 0;
-          for (let _i326 = 0; _i326 < _size324; ++_i326) {
-            let elem327 = null;
-            elem327 = input.readString();
-            this.incomplete.push(elem327);
+          const _rtmp3335 = input.readListBegin();
+          const _size334 = _rtmp3335.size || 0;
+          for (let _i336 = 0; _i336 < _size334; ++_i336) {
+            let elem337 = null;
+            elem337 = input.readString();
+            this.incomplete.push(elem337);
           }
           input.readListEnd();
         } else {
@@ -9912,10 +9974,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.changes !== null && this.changes !== undefined) {
       output.writeFieldBegin('changes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.changes.length);
-      for (let iter328 in this.changes) {
-        if (this.changes.hasOwnProperty(iter328)) {
-          iter328 = this.changes[iter328];
-          iter328[Symbol.for("write")](output);
+      for (let iter338 in this.changes) {
+        if (this.changes.hasOwnProperty(iter338)) {
+          iter338 = this.changes[iter338];
+          iter338[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -9934,10 +9996,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.incomplete !== null && this.incomplete !== undefined) {
       output.writeFieldBegin('incomplete', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.incomplete.length);
-      for (let iter329 in this.incomplete) {
-        if (this.incomplete.hasOwnProperty(iter329)) {
-          iter329 = this.incomplete[iter329];
-          output.writeString(iter329);
+      for (let iter339 in this.incomplete) {
+        if (this.incomplete.hasOwnProperty(iter339)) {
+          iter339 = this.incomplete[iter339];
+          output.writeString(iter339);
         }
       }
       output.writeListEnd();
@@ -10004,12 +10066,12 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3331 = input.readListBegin();
-          const _size330 = _rtmp3331.size || 0;
-          for (let _i332 = 0; _i332 < _size330; ++_i332) {
-            let elem333 = null;
-            elem333 = input.readString();
-            this.warnings.push(elem333);
+          const _rtmp3341 = input.readListBegin();
+          const _size340 = _rtmp3341.size || 0;
+          for (let _i342 = 0; _i342 < _size340; ++_i342) {
+            let elem343 = null;
+            elem343 = input.readString();
+            this.warnings.push(elem343);
           }
           input.readListEnd();
         } else {
@@ -10065,10 +10127,10 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter334 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter334)) {
-          iter334 = this.warnings[iter334];
-          output.writeString(iter334);
+      for (let iter344 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter344)) {
+          iter344 = this.warnings[iter344];
+          output.writeString(iter344);
         }
       }
       output.writeListEnd();
@@ -10233,12 +10295,12 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
         case 11:
         if (ftype == Thrift.Type.LIST) {
           this.ignoreCallers = [];
-          const _rtmp3336 = input.readListBegin();
-          const _size335 = _rtmp3336.size || 0;
-          for (let _i337 = 0; _i337 < _size335; ++_i337) {
-            let elem338 = null;
-            elem338 = input.readString();
-            this.ignoreCallers.push(elem338);
+          const _rtmp3346 = input.readListBegin();
+          const _size345 = _rtmp3346.size || 0;
+          for (let _i347 = 0; _i347 < _size345; ++_i347) {
+            let elem348 = null;
+            elem348 = input.readString();
+            this.ignoreCallers.push(elem348);
           }
           input.readListEnd();
         } else {
@@ -10318,10 +10380,10 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
     if (this.ignoreCallers !== null && this.ignoreCallers !== undefined) {
       output.writeFieldBegin('ignoreCallers', Thrift.Type.LIST, 11);
       output.writeListBegin(Thrift.Type.STRING, this.ignoreCallers.length);
-      for (let iter339 in this.ignoreCallers) {
-        if (this.ignoreCallers.hasOwnProperty(iter339)) {
-          iter339 = this.ignoreCallers[iter339];
-          output.writeString(iter339);
+      for (let iter349 in this.ignoreCallers) {
+        if (this.ignoreCallers.hasOwnProperty(iter349)) {
+          iter349 = this.ignoreCallers[iter349];
+          output.writeString(iter349);
         }
       }
       output.writeListEnd();
@@ -10643,12 +10705,12 @@ const FormerName = module.exports.FormerName = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3341 = input.readListBegin();
-          const _size340 = _rtmp3341.size || 0;
-          for (let _i342 = 0; _i342 < _size340; ++_i342) {
-            let elem343 = null;
-            elem343 = input.readString();
-            this.services.push(elem343);
+          const _rtmp3351 = input.readListBegin();
+          const _size350 = _rtmp3351.size || 0;
+          for (let _i352 = 0; _i352 < _size350; ++_i352) {
+            let elem353 = null;
+            elem353 = input.readString();
+            this.services.push(elem353);
           }
           input.readListEnd();
         } else {
@@ -10674,10 +10736,10 @@ const FormerName = module.exports.FormerName = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter344 in this.services) {
-        if (this.services.hasOwnProperty(iter344)) {
-          iter344 = this.services[iter344];
-          output.writeString(iter344);
+      for (let iter354 in this.services) {
+        if (this.services.hasOwnProperty(iter354)) {
+          iter354 = this.services[iter354];
+          output.writeString(iter354);
         }
       }
       output.writeListEnd();
@@ -10770,12 +10832,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.synonyms = [];
-          const _rtmp3346 = input.readListBegin();
-          const _size345 = _rtmp3346.size || 0;
-          for (let _i347 = 0; _i347 < _size345; ++_i347) {
-            let elem348 = null;
-            elem348 = input.readString();
-            this.synonyms.push(elem348);
+          const _rtmp3356 = input.readListBegin();
+          const _size355 = _rtmp3356.size || 0;
+          for (let _i357 = 0; _i357 < _size355; ++_i357) {
+            let elem358 = null;
+            elem358 = input.readString();
+            this.synonyms.push(elem358);
           }
           input.readListEnd();
         } else {
@@ -10785,12 +10847,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.parents = [];
-          const _rtmp3350 = input.readListBegin();
-          const _size349 = _rtmp3350.size || 0;
-          for (let _i351 = 0; _i351 < _size349; ++_i351) {
-            let elem352 = null;
-            elem352 = input.readString();
-            this.parents.push(elem352);
+          const _rtmp3360 = input.readListBegin();
+          const _size359 = _rtmp3360.size || 0;
+          for (let _i361 = 0; _i361 < _size359; ++_i361) {
+            let elem362 = null;
+            elem362 = input.readString();
+            this.parents.push(elem362);
           }
           input.readListEnd();
         } else {
@@ -10800,12 +10862,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.children = [];
-          const _rtmp3354 = input.readListBegin();
-          const _size353 = _rtmp3354.size || 0;
-          for (let _i355 = 0; _i355 < _size353; ++_i355) {
-            let elem356 = null;
-            elem356 = input.readString();
-            this.children.push(elem356);
+          const _rtmp3364 = input.readListBegin();
+          const _size363 = _rtmp3364.size || 0;
+          for (let _i365 = 0; _i365 < _size363; ++_i365) {
+            let elem366 = null;
+            elem366 = input.readString();
+            this.children.push(elem366);
           }
           input.readListEnd();
         } else {
@@ -10836,13 +10898,13 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.was = [];
-          const _rtmp3358 = input.readListBegin();
-          const _size357 = _rtmp3358.size || 0;
-          for (let _i359 = 0; _i359 < _size357; ++_i359) {
-            let elem360 = null;
-            elem360 = new ttypes.FormerName();
-            elem360[Symbol.for("read")](input);
-            this.was.push(elem360);
+          const _rtmp3368 = input.readListBegin();
+          const _size367 = _rtmp3368.size || 0;
+          for (let _i369 = 0; _i369 < _size367; ++_i369) {
+            let elem370 = null;
+            elem370 = new ttypes.FormerName();
+            elem370[Symbol.for("read")](input);
+            this.was.push(elem370);
           }
           input.readListEnd();
         } else {
@@ -10873,10 +10935,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.synonyms !== null && this.synonyms !== undefined) {
       output.writeFieldBegin('synonyms', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.synonyms.length);
-      for (let iter361 in this.synonyms) {
-        if (this.synonyms.hasOwnProperty(iter361)) {
-          iter361 = this.synonyms[iter361];
-          output.writeString(iter361);
+      for (let iter371 in this.synonyms) {
+        if (this.synonyms.hasOwnProperty(iter371)) {
+          iter371 = this.synonyms[iter371];
+          output.writeString(iter371);
         }
       }
       output.writeListEnd();
@@ -10885,10 +10947,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.parents !== null && this.parents !== undefined) {
       output.writeFieldBegin('parents', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.parents.length);
-      for (let iter362 in this.parents) {
-        if (this.parents.hasOwnProperty(iter362)) {
-          iter362 = this.parents[iter362];
-          output.writeString(iter362);
+      for (let iter372 in this.parents) {
+        if (this.parents.hasOwnProperty(iter372)) {
+          iter372 = this.parents[iter372];
+          output.writeString(iter372);
         }
       }
       output.writeListEnd();
@@ -10897,10 +10959,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.children !== null && this.children !== undefined) {
       output.writeFieldBegin('children', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.children.length);
-      for (let iter363 in this.children) {
-        if (this.children.hasOwnProperty(iter363)) {
-          iter363 = this.children[iter363];
-          output.writeString(iter363);
+      for (let iter373 in this.children) {
+        if (this.children.hasOwnProperty(iter373)) {
+          iter373 = this.children[iter373];
+          output.writeString(iter373);
         }
       }
       output.writeListEnd();
@@ -10924,10 +10986,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.was !== null && this.was !== undefined) {
       output.writeFieldBegin('was', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.was.length);
-      for (let iter364 in this.was) {
-        if (this.was.hasOwnProperty(iter364)) {
-          iter364 = this.was[iter364];
-          iter364[Symbol.for("write")](output);
+      for (let iter374 in this.was) {
+        if (this.was.hasOwnProperty(iter374)) {
+          iter374 = this.was[iter374];
+          iter374[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10978,13 +11040,13 @@ const ConceptList = module.exports.ConceptList = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3366 = input.readListBegin();
-          const _size365 = _rtmp3366.size || 0;
-          for (let _i367 = 0; _i367 < _size365; ++_i367) {
-            let elem368 = null;
-            elem368 = new ttypes.ConceptSummary();
-            elem368[Symbol.for("read")](input);
-            this.concepts.push(elem368);
+          const _rtmp3376 = input.readListBegin();
+          const _size375 = _rtmp3376.size || 0;
+          for (let _i377 = 0; _i377 < _size375; ++_i377) {
+            let elem378 = null;
+            elem378 = new ttypes.ConceptSummary();
+            elem378[Symbol.for("read")](input);
+            this.concepts.push(elem378);
           }
           input.readListEnd();
         } else {
@@ -11026,10 +11088,10 @@ const ConceptList = module.exports.ConceptList = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.concepts.length);
-      for (let iter369 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter369)) {
-          iter369 = this.concepts[iter369];
-          iter369[Symbol.for("write")](output);
+      for (let iter379 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter379)) {
+          iter379 = this.concepts[iter379];
+          iter379[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11195,12 +11257,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.names = [];
-          const _rtmp3371 = input.readListBegin();
-          const _size370 = _rtmp3371.size || 0;
-          for (let _i372 = 0; _i372 < _size370; ++_i372) {
-            let elem373 = null;
-            elem373 = input.readString();
-            this.names.push(elem373);
+          const _rtmp3381 = input.readListBegin();
+          const _size380 = _rtmp3381.size || 0;
+          for (let _i382 = 0; _i382 < _size380; ++_i382) {
+            let elem383 = null;
+            elem383 = input.readString();
+            this.names.push(elem383);
           }
           input.readListEnd();
         } else {
@@ -11210,12 +11272,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.namePrefixes = [];
-          const _rtmp3375 = input.readListBegin();
-          const _size374 = _rtmp3375.size || 0;
-          for (let _i376 = 0; _i376 < _size374; ++_i376) {
-            let elem377 = null;
-            elem377 = input.readString();
-            this.namePrefixes.push(elem377);
+          const _rtmp3385 = input.readListBegin();
+          const _size384 = _rtmp3385.size || 0;
+          for (let _i386 = 0; _i386 < _size384; ++_i386) {
+            let elem387 = null;
+            elem387 = input.readString();
+            this.namePrefixes.push(elem387);
           }
           input.readListEnd();
         } else {
@@ -11225,12 +11287,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.tagPrefixes = [];
-          const _rtmp3379 = input.readListBegin();
-          const _size378 = _rtmp3379.size || 0;
-          for (let _i380 = 0; _i380 < _size378; ++_i380) {
-            let elem381 = null;
-            elem381 = input.readString();
-            this.tagPrefixes.push(elem381);
+          const _rtmp3389 = input.readListBegin();
+          const _size388 = _rtmp3389.size || 0;
+          for (let _i390 = 0; _i390 < _size388; ++_i390) {
+            let elem391 = null;
+            elem391 = input.readString();
+            this.tagPrefixes.push(elem391);
           }
           input.readListEnd();
         } else {
@@ -11240,12 +11302,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3383 = input.readListBegin();
-          const _size382 = _rtmp3383.size || 0;
-          for (let _i384 = 0; _i384 < _size382; ++_i384) {
-            let elem385 = null;
-            elem385 = input.readString();
-            this.concepts.push(elem385);
+          const _rtmp3393 = input.readListBegin();
+          const _size392 = _rtmp3393.size || 0;
+          for (let _i394 = 0; _i394 < _size392; ++_i394) {
+            let elem395 = null;
+            elem395 = input.readString();
+            this.concepts.push(elem395);
           }
           input.readListEnd();
         } else {
@@ -11266,10 +11328,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.names !== null && this.names !== undefined) {
       output.writeFieldBegin('names', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.names.length);
-      for (let iter386 in this.names) {
-        if (this.names.hasOwnProperty(iter386)) {
-          iter386 = this.names[iter386];
-          output.writeString(iter386);
+      for (let iter396 in this.names) {
+        if (this.names.hasOwnProperty(iter396)) {
+          iter396 = this.names[iter396];
+          output.writeString(iter396);
         }
       }
       output.writeListEnd();
@@ -11278,10 +11340,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.namePrefixes !== null && this.namePrefixes !== undefined) {
       output.writeFieldBegin('namePrefixes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.namePrefixes.length);
-      for (let iter387 in this.namePrefixes) {
-        if (this.namePrefixes.hasOwnProperty(iter387)) {
-          iter387 = this.namePrefixes[iter387];
-          output.writeString(iter387);
+      for (let iter397 in this.namePrefixes) {
+        if (this.namePrefixes.hasOwnProperty(iter397)) {
+          iter397 = this.namePrefixes[iter397];
+          output.writeString(iter397);
         }
       }
       output.writeListEnd();
@@ -11290,10 +11352,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.tagPrefixes !== null && this.tagPrefixes !== undefined) {
       output.writeFieldBegin('tagPrefixes', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.tagPrefixes.length);
-      for (let iter388 in this.tagPrefixes) {
-        if (this.tagPrefixes.hasOwnProperty(iter388)) {
-          iter388 = this.tagPrefixes[iter388];
-          output.writeString(iter388);
+      for (let iter398 in this.tagPrefixes) {
+        if (this.tagPrefixes.hasOwnProperty(iter398)) {
+          iter398 = this.tagPrefixes[iter398];
+          output.writeString(iter398);
         }
       }
       output.writeListEnd();
@@ -11302,10 +11364,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.concepts.length);
-      for (let iter389 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter389)) {
-          iter389 = this.concepts[iter389];
-          output.writeString(iter389);
+      for (let iter399 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter399)) {
+          iter399 = this.concepts[iter399];
+          output.writeString(iter399);
         }
       }
       output.writeListEnd();
@@ -11354,12 +11416,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3391 = input.readListBegin();
-          const _size390 = _rtmp3391.size || 0;
-          for (let _i392 = 0; _i392 < _size390; ++_i392) {
-            let elem393 = null;
-            elem393 = input.readI32();
-            this.scopes.push(elem393);
+          const _rtmp3401 = input.readListBegin();
+          const _size400 = _rtmp3401.size || 0;
+          for (let _i402 = 0; _i402 < _size400; ++_i402) {
+            let elem403 = null;
+            elem403 = input.readI32();
+            this.scopes.push(elem403);
           }
           input.readListEnd();
         } else {
@@ -11377,12 +11439,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.namespaces = [];
-          const _rtmp3395 = input.readListBegin();
-          const _size394 = _rtmp3395.size || 0;
-          for (let _i396 = 0; _i396 < _size394; ++_i396) {
-            let elem397 = null;
-            elem397 = input.readString();
-            this.namespaces.push(elem397);
+          const _rtmp3405 = input.readListBegin();
+          const _size404 = _rtmp3405.size || 0;
+          for (let _i406 = 0; _i406 < _size404; ++_i406) {
+            let elem407 = null;
+            elem407 = input.readString();
+            this.namespaces.push(elem407);
           }
           input.readListEnd();
         } else {
@@ -11392,12 +11454,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.tags = [];
-          const _rtmp3399 = input.readListBegin();
-          const _size398 = _rtmp3399.size || 0;
-          for (let _i400 = 0; _i400 < _size398; ++_i400) {
-            let elem401 = null;
-            elem401 = input.readString();
-            this.tags.push(elem401);
+          const _rtmp3409 = input.readListBegin();
+          const _size408 = _rtmp3409.size || 0;
+          for (let _i410 = 0; _i410 < _size408; ++_i410) {
+            let elem411 = null;
+            elem411 = input.readString();
+            this.tags.push(elem411);
           }
           input.readListEnd();
         } else {
@@ -11418,10 +11480,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter402 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter402)) {
-          iter402 = this.scopes[iter402];
-          output.writeI32(iter402);
+      for (let iter412 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter412)) {
+          iter412 = this.scopes[iter412];
+          output.writeI32(iter412);
         }
       }
       output.writeListEnd();
@@ -11435,10 +11497,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.namespaces !== null && this.namespaces !== undefined) {
       output.writeFieldBegin('namespaces', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.namespaces.length);
-      for (let iter403 in this.namespaces) {
-        if (this.namespaces.hasOwnProperty(iter403)) {
-          iter403 = this.namespaces[iter403];
-          output.writeString(iter403);
+      for (let iter413 in this.namespaces) {
+        if (this.namespaces.hasOwnProperty(iter413)) {
+          iter413 = this.namespaces[iter413];
+          output.writeString(iter413);
         }
       }
       output.writeListEnd();
@@ -11447,10 +11509,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.tags !== null && this.tags !== undefined) {
       output.writeFieldBegin('tags', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.tags.length);
-      for (let iter404 in this.tags) {
-        if (this.tags.hasOwnProperty(iter404)) {
-          iter404 = this.tags[iter404];
-          output.writeString(iter404);
+      for (let iter414 in this.tags) {
+        if (this.tags.hasOwnProperty(iter414)) {
+          iter414 = this.tags[iter414];
+          output.writeString(iter414);
         }
       }
       output.writeListEnd();
@@ -11507,12 +11569,12 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3406 = input.readListBegin();
-          const _size405 = _rtmp3406.size || 0;
-          for (let _i407 = 0; _i407 < _size405; ++_i407) {
-            let elem408 = null;
-            elem408 = input.readI32();
-            this.scopes.push(elem408);
+          const _rtmp3416 = input.readListBegin();
+          const _size415 = _rtmp3416.size || 0;
+          for (let _i417 = 0; _i417 < _size415; ++_i417) {
+            let elem418 = null;
+            elem418 = input.readI32();
+            this.scopes.push(elem418);
           }
           input.readListEnd();
         } else {
@@ -11544,13 +11606,13 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3410 = input.readListBegin();
-          const _size409 = _rtmp3410.size || 0;
-          for (let _i411 = 0; _i411 < _size409; ++_i411) {
-            let elem412 = null;
-            elem412 = new ttypes.TokenRule();
-            elem412[Symbol.for("read")](input);
-            this.rules.push(elem412);
+          const _rtmp3420 = input.readListBegin();
+          const _size419 = _rtmp3420.size || 0;
+          for (let _i421 = 0; _i421 < _size419; ++_i421) {
+            let elem422 = null;
+            elem422 = new ttypes.TokenRule();
+            elem422[Symbol.for("read")](input);
+            this.rules.push(elem422);
           }
           input.readListEnd();
         } else {
@@ -11579,10 +11641,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter413 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter413)) {
-          iter413 = this.scopes[iter413];
-          output.writeI32(iter413);
+      for (let iter423 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter423)) {
+          iter423 = this.scopes[iter423];
+          output.writeI32(iter423);
         }
       }
       output.writeListEnd();
@@ -11606,10 +11668,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter414 in this.rules) {
-        if (this.rules.hasOwnProperty(iter414)) {
-          iter414 = this.rules[iter414];
-          iter414[Symbol.for("write")](output);
+      for (let iter424 in this.rules) {
+        if (this.rules.hasOwnProperty(iter424)) {
+          iter424 = this.rules[iter424];
+          iter424[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11706,12 +11768,12 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3416 = input.readListBegin();
-          const _size415 = _rtmp3416.size || 0;
-          for (let _i417 = 0; _i417 < _size415; ++_i417) {
-            let elem418 = null;
-            elem418 = input.readI32();
-            this.scopes.push(elem418);
+          const _rtmp3426 = input.readListBegin();
+          const _size425 = _rtmp3426.size || 0;
+          for (let _i427 = 0; _i427 < _size425; ++_i427) {
+            let elem428 = null;
+            elem428 = input.readI32();
+            this.scopes.push(elem428);
           }
           input.readListEnd();
         } else {
@@ -11764,13 +11826,13 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3420 = input.readListBegin();
-          const _size419 = _rtmp3420.size || 0;
-          for (let _i421 = 0; _i421 < _size419; ++_i421) {
-            let elem422 = null;
-            elem422 = new ttypes.TokenRule();
-            elem422[Symbol.for("read")](input);
-            this.rules.push(elem422);
+          const _rtmp3430 = input.readListBegin();
+          const _size429 = _rtmp3430.size || 0;
+          for (let _i431 = 0; _i431 < _size429; ++_i431) {
+            let elem432 = null;
+            elem432 = new ttypes.TokenRule();
+            elem432[Symbol.for("read")](input);
+            this.rules.push(elem432);
           }
           input.readListEnd();
         } else {
@@ -11810,10 +11872,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter423 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter423)) {
-          iter423 = this.scopes[iter423];
-          output.writeI32(iter423);
+      for (let iter433 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter433)) {
+          iter433 = this.scopes[iter433];
+          output.writeI32(iter433);
         }
       }
       output.writeListEnd();
@@ -11852,10 +11914,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter424 in this.rules) {
-        if (this.rules.hasOwnProperty(iter424)) {
-          iter424 = this.rules[iter424];
-          iter424[Symbol.for("write")](output);
+      for (let iter434 in this.rules) {
+        if (this.rules.hasOwnProperty(iter434)) {
+          iter434 = this.rules[iter434];
+          iter434[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11929,12 +11991,12 @@ const NewToken = module.exports.NewToken = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3426 = input.readListBegin();
-          const _size425 = _rtmp3426.size || 0;
-          for (let _i427 = 0; _i427 < _size425; ++_i427) {
-            let elem428 = null;
-            elem428 = input.readString();
-            this.warnings.push(elem428);
+          const _rtmp3436 = input.readListBegin();
+          const _size435 = _rtmp3436.size || 0;
+          for (let _i437 = 0; _i437 < _size435; ++_i437) {
+            let elem438 = null;
+            elem438 = input.readString();
+            this.warnings.push(elem438);
           }
           input.readListEnd();
         } else {
@@ -11965,10 +12027,10 @@ const NewToken = module.exports.NewToken = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter429 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter429)) {
-          iter429 = this.warnings[iter429];
-          output.writeString(iter429);
+      for (let iter439 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter439)) {
+          iter439 = this.warnings[iter439];
+          output.writeString(iter439);
         }
       }
       output.writeListEnd();
@@ -12088,12 +12150,12 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.fallback = [];
-          const _rtmp3431 = input.readListBegin();
-          const _size430 = _rtmp3431.size || 0;
-          for (let _i432 = 0; _i432 < _size430; ++_i432) {
-            let elem433 = null;
-            elem433 = input.readString();
-            this.fallback.push(elem433);
+          const _rtmp3441 = input.readListBegin();
+          const _size440 = _rtmp3441.size || 0;
+          for (let _i442 = 0; _i442 < _size440; ++_i442) {
+            let elem443 = null;
+            elem443 = input.readString();
+            this.fallback.push(elem443);
           }
           input.readListEnd();
         } else {
@@ -12126,10 +12188,10 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
     if (this.fallback !== null && this.fallback !== undefined) {
       output.writeFieldBegin('fallback', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.fallback.length);
-      for (let iter434 in this.fallback) {
-        if (this.fallback.hasOwnProperty(iter434)) {
-          iter434 = this.fallback[iter434];
-          output.writeString(iter434);
+      for (let iter444 in this.fallback) {
+        if (this.fallback.hasOwnProperty(iter444)) {
+          iter444 = this.fallback[iter444];
+          output.writeString(iter444);
         }
       }
       output.writeListEnd();
@@ -12507,13 +12569,13 @@ const PersistentListing = module.exports.PersistentListing = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.registrations = [];
-          const _rtmp3436 = input.readListBegin();
-          const _size435 = _rtmp3436.size || 0;
-          for (let _i437 = 0; _i437 < _size435; ++_i437) {
-            let elem438 = null;
-            elem438 = new ttypes.RegisterQuery();
-            elem438[Symbol.for("read")](input);
-            this.registrations.push(elem438);
+          const _rtmp3446 = input.readListBegin();
+          const _size445 = _rtmp3446.size || 0;
+          for (let _i447 = 0; _i447 < _size445; ++_i447) {
+            let elem448 = null;
+            elem448 = new ttypes.RegisterQuery();
+            elem448[Symbol.for("read")](input);
+            this.registrations.push(elem448);
           }
           input.readListEnd();
         } else {
@@ -12541,10 +12603,10 @@ const PersistentListing = module.exports.PersistentListing = class {
     if (this.registrations !== null && this.registrations !== undefined) {
       output.writeFieldBegin('registrations', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.registrations.length);
-      for (let iter439 in this.registrations) {
-        if (this.registrations.hasOwnProperty(iter439)) {
-          iter439 = this.registrations[iter439];
-          iter439[Symbol.for("write")](output);
+      for (let iter449 in this.registrations) {
+        if (this.registrations.hasOwnProperty(iter449)) {
+          iter449 = this.registrations[iter449];
+          iter449[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -12604,12 +12666,12 @@ const AdminState = module.exports.AdminState = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3441 = input.readListBegin();
-          const _size440 = _rtmp3441.size || 0;
-          for (let _i442 = 0; _i442 < _size440; ++_i442) {
-            let elem443 = null;
-            elem443 = input.readString();
-            this.tokens.push(elem443);
+          const _rtmp3451 = input.readListBegin();
+          const _size450 = _rtmp3451.size || 0;
+          for (let _i452 = 0; _i452 < _size450; ++_i452) {
+            let elem453 = null;
+            elem453 = input.readString();
+            this.tokens.push(elem453);
           }
           input.readListEnd();
         } else {
@@ -12619,13 +12681,13 @@ const AdminState = module.exports.AdminState = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.overrides = [];
-          const _rtmp3445 = input.readListBegin();
-          const _size444 = _rtmp3445.size || 0;
-          for (let _i446 = 0; _i446 < _size444; ++_i446) {
-            let elem447 = null;
-            elem447 = new ttypes.StatusQuery();
-            elem447[Symbol.for("read")](input);
-            this.overrides.push(elem447);
+          const _rtmp3455 = input.readListBegin();
+          const _size454 = _rtmp3455.size || 0;
+          for (let _i456 = 0; _i456 < _size454; ++_i456) {
+            let elem457 = null;
+            elem457 = new ttypes.StatusQuery();
+            elem457[Symbol.for("read")](input);
+            this.overrides.push(elem457);
           }
           input.readListEnd();
         } else {
@@ -12642,13 +12704,13 @@ const AdminState = module.exports.AdminState = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.weights = [];
-          const _rtmp3449 = input.readListBegin();
-          const _size448 = _rtmp3449.size || 0;
-          for (let _i450 = 0; _i450 < _size448; ++_i450) {
-            let elem451 = null;
-            elem451 = new ttypes.WeightQuery();
-            elem451[Symbol.for("read")](input);
-            this.weights.push(elem451);
+          const _rtmp3459 = input.readListBegin();
+          const _size458 = _rtmp3459.size || 0;
+          for (let _i460 = 0; _i460 < _size458; ++_i460) {
+            let elem461 = null;
+            elem461 = new ttypes.WeightQuery();
+            elem461[Symbol.for("read")](input);
+            this.weights.push(elem461);
           }
           input.readListEnd();
         } else {
@@ -12658,14 +12720,14 @@ const AdminState = module.exports.AdminState = class {
         case 5:
         if (ftype == Thrift.Type.MAP) {
           this.serviceNames = {};
-          const _rtmp3453 = input.readMapBegin();
-          const _size452 = _rtmp3453.size || 0;
-          for (let _i454 = 0; _i454 < _size452; ++_i454) {
-            let key455 = null;
-            let val456 = null;
-            key455 = input.readString();
-            val456 = input.readString();
-            Object.defineProperty(this.serviceNames, key455, { value: val456, configurable: true, enumerable: true, writable: true });
+          const _rtmp3463 = input.readMapBegin();
+          const _size462 = _rtmp3463.size || 0;
+          for (let _i464 = 0; _i464 < _size462; ++_i464) {
+            let key465 = null;
+            let val466 = null;
+            key465 = input.readString();
+            val466 = input.readString();
+            Object.defineProperty(this.serviceNames, key465, { value: val466, configurable: true, enumerable: true, writable: true });
           }
           input.readMapEnd();
         } else {
@@ -12686,10 +12748,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter457 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter457)) {
-          iter457 = this.tokens[iter457];
-          output.writeString(iter457);
+      for (let iter467 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter467)) {
+          iter467 = this.tokens[iter467];
+          output.writeString(iter467);
         }
       }
       output.writeListEnd();
@@ -12698,10 +12760,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.overrides !== null && this.overrides !== undefined) {
       output.writeFieldBegin('overrides', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.overrides.length);
-      for (let iter458 in this.overrides) {
-        if (this.overrides.hasOwnProperty(iter458)) {
-          iter458 = this.overrides[iter458];
-          iter458[Symbol.for("write")](output);
+      for (let iter468 in this.overrides) {
+        if (this.overrides.hasOwnProperty(iter468)) {
+          iter468 = this.overrides[iter468];
+          iter468[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -12715,10 +12777,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.weights !== null && this.weights !== undefined) {
       output.writeFieldBegin('weights', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRUCT, this.weights.length);
-      for (let iter459 in this.weights) {
-        if (this.weights.hasOwnProperty(iter459)) {
-          iter459 = this.weights[iter459];
-          iter459[Symbol.for("write")](output);
+      for (let iter469 in this.weights) {
+        if (this.weights.hasOwnProperty(iter469)) {
+          iter469 = this.weights[iter469];
+          iter469[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -12727,11 +12789,11 @@ const AdminState = module.exports.AdminState = class {
     if (this.serviceNames !== null && this.serviceNames !== undefined) {
       output.writeFieldBegin('serviceNames', Thrift.Type.MAP, 5);
       output.writeMapBegin(Thrift.Type.STRING, Thrift.Type.STRING, Thrift.objectLength(this.serviceNames));
-      for (let kiter460 in this.serviceNames) {
-        if (Object.hasOwn(this.serviceNames, kiter460)) {
-          let viter461 = this.serviceNames[kiter460];
-          output.writeString(kiter460);
-          output.writeString(viter461);
+      for (let kiter470 in this.serviceNames) {
+        if (Object.hasOwn(this.serviceNames, kiter470)) {
+          let viter471 = this.serviceNames[kiter470];
+          output.writeString(kiter470);
+          output.writeString(viter471);
         }
       }
       output.writeMapEnd();
@@ -13083,12 +13145,12 @@ const NodeStatus = module.exports.NodeStatus = class {
         case 10:
         if (ftype == Thrift.Type.LIST) {
           this.voters = [];
-          const _rtmp3463 = input.readListBegin();
-          const _size462 = _rtmp3463.size || 0;
-          for (let _i464 = 0; _i464 < _size462; ++_i464) {
-            let elem465 = null;
-            elem465 = input.readString();
-            this.voters.push(elem465);
+          const _rtmp3473 = input.readListBegin();
+          const _size472 = _rtmp3473.size || 0;
+          for (let _i474 = 0; _i474 < _size472; ++_i474) {
+            let elem475 = null;
+            elem475 = input.readString();
+            this.voters.push(elem475);
           }
           input.readListEnd();
         } else {
@@ -13182,10 +13244,10 @@ const NodeStatus = module.exports.NodeStatus = class {
     if (this.voters !== null && this.voters !== undefined) {
       output.writeFieldBegin('voters', Thrift.Type.LIST, 10);
       output.writeListBegin(Thrift.Type.STRING, this.voters.length);
-      for (let iter466 in this.voters) {
-        if (this.voters.hasOwnProperty(iter466)) {
-          iter466 = this.voters[iter466];
-          output.writeString(iter466);
+      for (let iter476 in this.voters) {
+        if (this.voters.hasOwnProperty(iter476)) {
+          iter476 = this.voters[iter476];
+          output.writeString(iter476);
         }
       }
       output.writeListEnd();

@@ -6718,12 +6718,15 @@ class ReportedSelection(object):
      - tags: The providers' tags in canonical spelling, before any limit. At most 200 and 20 KiB, like `terms`.
      - terms: The IRIs in the caller's rules and SPARQL, or a single `*` if there are too many.
      - judged: A Bloom filter of the descriptions that the caller has read, of at most 512 words. Empty if it reads none.
+     - patterns: A row of the selector matches all triple patterns of at least one of these lists, such as `?provider <urn:via> ?1`.
+    `$1` is a variable whose value the query tests. At most 100 lists and patterns, and 4 KiB. Absent if they are unknown.
+     - patternsComplete: Whether a row needs no statements other than those that match `patterns`. Default false.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, questionId = None, valuesId = None, question = None, boundValues = None, semantic = None, tags = None, terms = None, judged = None,):
+    def __init__(self, questionId = None, valuesId = None, question = None, boundValues = None, semantic = None, tags = None, terms = None, judged = None, patterns = None, patternsComplete = None,):
         self.questionId = questionId
         self.valuesId = valuesId
         self.question = question
@@ -6732,6 +6735,8 @@ class ReportedSelection(object):
         self.tags = tags
         self.terms = terms
         self.judged = judged
+        self.patterns = patterns
+        self.patternsComplete = patternsComplete
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -6798,6 +6803,26 @@ class ReportedSelection(object):
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
+            elif fid == 9:
+                if ftype == TType.LIST:
+                    self.patterns = []
+                    (_etype295, _size292) = iprot.readListBegin()
+                    for _i296 in range(_size292):
+                        _elem297 = []
+                        (_etype301, _size298) = iprot.readListBegin()
+                        for _i302 in range(_size298):
+                            _elem303 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                            _elem297.append(_elem303)
+                        iprot.readListEnd()
+                        self.patterns.append(_elem297)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 10:
+                if ftype == TType.BOOL:
+                    self.patternsComplete = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -6832,23 +6857,37 @@ class ReportedSelection(object):
         if self.tags is not None:
             oprot.writeFieldBegin('tags', TType.LIST, 6)
             oprot.writeListBegin(TType.STRING, len(self.tags))
-            for iter292 in self.tags:
-                oprot.writeString(iter292.encode('utf-8') if sys.version_info[0] == 2 else iter292)
+            for iter304 in self.tags:
+                oprot.writeString(iter304.encode('utf-8') if sys.version_info[0] == 2 else iter304)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.terms is not None:
             oprot.writeFieldBegin('terms', TType.LIST, 7)
             oprot.writeListBegin(TType.STRING, len(self.terms))
-            for iter293 in self.terms:
-                oprot.writeString(iter293.encode('utf-8') if sys.version_info[0] == 2 else iter293)
+            for iter305 in self.terms:
+                oprot.writeString(iter305.encode('utf-8') if sys.version_info[0] == 2 else iter305)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.judged is not None:
             oprot.writeFieldBegin('judged', TType.LIST, 8)
             oprot.writeListBegin(TType.I64, len(self.judged))
-            for iter294 in self.judged:
-                oprot.writeI64(iter294)
+            for iter306 in self.judged:
+                oprot.writeI64(iter306)
             oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.patterns is not None:
+            oprot.writeFieldBegin('patterns', TType.LIST, 9)
+            oprot.writeListBegin(TType.LIST, len(self.patterns))
+            for iter307 in self.patterns:
+                oprot.writeListBegin(TType.STRING, len(iter307))
+                for iter308 in iter307:
+                    oprot.writeString(iter308.encode('utf-8') if sys.version_info[0] == 2 else iter308)
+                oprot.writeListEnd()
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.patternsComplete is not None:
+            oprot.writeFieldBegin('patternsComplete', TType.BOOL, 10)
+            oprot.writeBool(self.patternsComplete)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -6920,10 +6959,10 @@ class ReportSelectionQuery(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype298, _size295) = iprot.readListBegin()
-                    for _i299 in range(_size295):
-                        _elem300 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem300)
+                    (_etype312, _size309) = iprot.readListBegin()
+                    for _i313 in range(_size309):
+                        _elem314 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem314)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6961,8 +7000,8 @@ class ReportSelectionQuery(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter301 in self.services:
-                oprot.writeString(iter301.encode('utf-8') if sys.version_info[0] == 2 else iter301)
+            for iter315 in self.services:
+                oprot.writeString(iter315.encode('utf-8') if sys.version_info[0] == 2 else iter315)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.idleMillis is not None:
@@ -7029,11 +7068,11 @@ class CallersResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.callers = []
-                    (_etype305, _size302) = iprot.readListBegin()
-                    for _i306 in range(_size302):
-                        _elem307 = CallerInfo()
-                        _elem307.read(iprot)
-                        self.callers.append(_elem307)
+                    (_etype319, _size316) = iprot.readListBegin()
+                    for _i320 in range(_size316):
+                        _elem321 = CallerInfo()
+                        _elem321.read(iprot)
+                        self.callers.append(_elem321)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7050,10 +7089,10 @@ class CallersResult(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.incomplete = []
-                    (_etype311, _size308) = iprot.readListBegin()
-                    for _i312 in range(_size308):
-                        _elem313 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.incomplete.append(_elem313)
+                    (_etype325, _size322) = iprot.readListBegin()
+                    for _i326 in range(_size322):
+                        _elem327 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.incomplete.append(_elem327)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7071,8 +7110,8 @@ class CallersResult(object):
         if self.callers is not None:
             oprot.writeFieldBegin('callers', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.callers))
-            for iter314 in self.callers:
-                iter314.write(oprot)
+            for iter328 in self.callers:
+                iter328.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.total is not None:
@@ -7086,8 +7125,8 @@ class CallersResult(object):
         if self.incomplete is not None:
             oprot.writeFieldBegin('incomplete', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.incomplete))
-            for iter315 in self.incomplete:
-                oprot.writeString(iter315.encode('utf-8') if sys.version_info[0] == 2 else iter315)
+            for iter329 in self.incomplete:
+                oprot.writeString(iter329.encode('utf-8') if sys.version_info[0] == 2 else iter329)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -7162,10 +7201,10 @@ class ChangeInstancesQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.instanceIds = []
-                    (_etype319, _size316) = iprot.readListBegin()
-                    for _i320 in range(_size316):
-                        _elem321 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.instanceIds.append(_elem321)
+                    (_etype333, _size330) = iprot.readListBegin()
+                    for _i334 in range(_size330):
+                        _elem335 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.instanceIds.append(_elem335)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7213,10 +7252,10 @@ class ChangeInstancesQuery(object):
             elif fid == 11:
                 if ftype == TType.LIST:
                     self.ignoreCallers = []
-                    (_etype325, _size322) = iprot.readListBegin()
-                    for _i326 in range(_size322):
-                        _elem327 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.ignoreCallers.append(_elem327)
+                    (_etype339, _size336) = iprot.readListBegin()
+                    for _i340 in range(_size336):
+                        _elem341 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.ignoreCallers.append(_elem341)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7239,8 +7278,8 @@ class ChangeInstancesQuery(object):
         if self.instanceIds is not None:
             oprot.writeFieldBegin('instanceIds', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.instanceIds))
-            for iter328 in self.instanceIds:
-                oprot.writeString(iter328.encode('utf-8') if sys.version_info[0] == 2 else iter328)
+            for iter342 in self.instanceIds:
+                oprot.writeString(iter342.encode('utf-8') if sys.version_info[0] == 2 else iter342)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.status is not None:
@@ -7278,8 +7317,8 @@ class ChangeInstancesQuery(object):
         if self.ignoreCallers is not None:
             oprot.writeFieldBegin('ignoreCallers', TType.LIST, 11)
             oprot.writeListBegin(TType.STRING, len(self.ignoreCallers))
-            for iter329 in self.ignoreCallers:
-                oprot.writeString(iter329.encode('utf-8') if sys.version_info[0] == 2 else iter329)
+            for iter343 in self.ignoreCallers:
+                oprot.writeString(iter343.encode('utf-8') if sys.version_info[0] == 2 else iter343)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.allowIncomplete is not None:
@@ -7410,22 +7449,22 @@ class ChangeInstancesResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.strandedCallers = []
-                    (_etype333, _size330) = iprot.readListBegin()
-                    for _i334 in range(_size330):
-                        _elem335 = CallerInfo()
-                        _elem335.read(iprot)
-                        self.strandedCallers.append(_elem335)
+                    (_etype347, _size344) = iprot.readListBegin()
+                    for _i348 in range(_size344):
+                        _elem349 = CallerInfo()
+                        _elem349.read(iprot)
+                        self.strandedCallers.append(_elem349)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.doubts = []
-                    (_etype339, _size336) = iprot.readListBegin()
-                    for _i340 in range(_size336):
-                        _elem341 = ChangeDoubt()
-                        _elem341.read(iprot)
-                        self.doubts.append(_elem341)
+                    (_etype353, _size350) = iprot.readListBegin()
+                    for _i354 in range(_size350):
+                        _elem355 = ChangeDoubt()
+                        _elem355.read(iprot)
+                        self.doubts.append(_elem355)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7437,10 +7476,10 @@ class ChangeInstancesResult(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.changedIds = []
-                    (_etype345, _size342) = iprot.readListBegin()
-                    for _i346 in range(_size342):
-                        _elem347 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.changedIds.append(_elem347)
+                    (_etype359, _size356) = iprot.readListBegin()
+                    for _i360 in range(_size356):
+                        _elem361 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.changedIds.append(_elem361)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7458,15 +7497,15 @@ class ChangeInstancesResult(object):
         if self.strandedCallers is not None:
             oprot.writeFieldBegin('strandedCallers', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.strandedCallers))
-            for iter348 in self.strandedCallers:
-                iter348.write(oprot)
+            for iter362 in self.strandedCallers:
+                iter362.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.doubts is not None:
             oprot.writeFieldBegin('doubts', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.doubts))
-            for iter349 in self.doubts:
-                iter349.write(oprot)
+            for iter363 in self.doubts:
+                iter363.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -7476,8 +7515,8 @@ class ChangeInstancesResult(object):
         if self.changedIds is not None:
             oprot.writeFieldBegin('changedIds', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.changedIds))
-            for iter350 in self.changedIds:
-                oprot.writeString(iter350.encode('utf-8') if sys.version_info[0] == 2 else iter350)
+            for iter364 in self.changedIds:
+                oprot.writeString(iter364.encode('utf-8') if sys.version_info[0] == 2 else iter364)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -7676,20 +7715,20 @@ class CatalogPage(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.added = []
-                    (_etype354, _size351) = iprot.readListBegin()
-                    for _i355 in range(_size351):
-                        _elem356 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.added.append(_elem356)
+                    (_etype368, _size365) = iprot.readListBegin()
+                    for _i369 in range(_size365):
+                        _elem370 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.added.append(_elem370)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.removed = []
-                    (_etype360, _size357) = iprot.readListBegin()
-                    for _i361 in range(_size357):
-                        _elem362 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.removed.append(_elem362)
+                    (_etype374, _size371) = iprot.readListBegin()
+                    for _i375 in range(_size371):
+                        _elem376 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.removed.append(_elem376)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7721,10 +7760,10 @@ class CatalogPage(object):
             elif fid == 8:
                 if ftype == TType.LIST:
                     self.buckets = []
-                    (_etype366, _size363) = iprot.readListBegin()
-                    for _i367 in range(_size363):
-                        _elem368 = iprot.readI32()
-                        self.buckets.append(_elem368)
+                    (_etype380, _size377) = iprot.readListBegin()
+                    for _i381 in range(_size377):
+                        _elem382 = iprot.readI32()
+                        self.buckets.append(_elem382)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7742,15 +7781,15 @@ class CatalogPage(object):
         if self.added is not None:
             oprot.writeFieldBegin('added', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.added))
-            for iter369 in self.added:
-                oprot.writeString(iter369.encode('utf-8') if sys.version_info[0] == 2 else iter369)
+            for iter383 in self.added:
+                oprot.writeString(iter383.encode('utf-8') if sys.version_info[0] == 2 else iter383)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.removed is not None:
             oprot.writeFieldBegin('removed', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.removed))
-            for iter370 in self.removed:
-                oprot.writeString(iter370.encode('utf-8') if sys.version_info[0] == 2 else iter370)
+            for iter384 in self.removed:
+                oprot.writeString(iter384.encode('utf-8') if sys.version_info[0] == 2 else iter384)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.token is not None:
@@ -7776,8 +7815,8 @@ class CatalogPage(object):
         if self.buckets is not None:
             oprot.writeFieldBegin('buckets', TType.LIST, 8)
             oprot.writeListBegin(TType.I32, len(self.buckets))
-            for iter371 in self.buckets:
-                oprot.writeI32(iter371)
+            for iter385 in self.buckets:
+                oprot.writeI32(iter385)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -7836,10 +7875,10 @@ class WatchTarget(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.serviceTags = []
-                    (_etype375, _size372) = iprot.readListBegin()
-                    for _i376 in range(_size372):
-                        _elem377 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.serviceTags.append(_elem377)
+                    (_etype389, _size386) = iprot.readListBegin()
+                    for _i390 in range(_size386):
+                        _elem391 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.serviceTags.append(_elem391)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7869,8 +7908,8 @@ class WatchTarget(object):
         if self.serviceTags is not None:
             oprot.writeFieldBegin('serviceTags', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.serviceTags))
-            for iter378 in self.serviceTags:
-                oprot.writeString(iter378.encode('utf-8') if sys.version_info[0] == 2 else iter378)
+            for iter392 in self.serviceTags:
+                oprot.writeString(iter392.encode('utf-8') if sys.version_info[0] == 2 else iter392)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.semantic is not None:
@@ -7939,10 +7978,10 @@ class WithdrawnQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.instanceIds = []
-                    (_etype382, _size379) = iprot.readListBegin()
-                    for _i383 in range(_size379):
-                        _elem384 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.instanceIds.append(_elem384)
+                    (_etype396, _size393) = iprot.readListBegin()
+                    for _i397 in range(_size393):
+                        _elem398 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.instanceIds.append(_elem398)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7977,11 +8016,11 @@ class WithdrawnQuery(object):
             elif fid == 15:
                 if ftype == TType.MAP:
                     self.listedUnder = {}
-                    (_ktype386, _vtype387, _size385) = iprot.readMapBegin()
-                    for _i389 in range(_size385):
-                        _key390 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        _val391 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.listedUnder[_key390] = _val391
+                    (_ktype400, _vtype401, _size399) = iprot.readMapBegin()
+                    for _i403 in range(_size399):
+                        _key404 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        _val405 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.listedUnder[_key404] = _val405
                     iprot.readMapEnd()
                 else:
                     iprot.skip(ftype)
@@ -7999,8 +8038,8 @@ class WithdrawnQuery(object):
         if self.instanceIds is not None:
             oprot.writeFieldBegin('instanceIds', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.instanceIds))
-            for iter392 in self.instanceIds:
-                oprot.writeString(iter392.encode('utf-8') if sys.version_info[0] == 2 else iter392)
+            for iter406 in self.instanceIds:
+                oprot.writeString(iter406.encode('utf-8') if sys.version_info[0] == 2 else iter406)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -8026,9 +8065,9 @@ class WithdrawnQuery(object):
         if self.listedUnder is not None:
             oprot.writeFieldBegin('listedUnder', TType.MAP, 15)
             oprot.writeMapBegin(TType.STRING, TType.STRING, len(self.listedUnder))
-            for kiter393, viter394 in self.listedUnder.items():
-                oprot.writeString(kiter393.encode('utf-8') if sys.version_info[0] == 2 else kiter393)
-                oprot.writeString(viter394.encode('utf-8') if sys.version_info[0] == 2 else viter394)
+            for kiter407, viter408 in self.listedUnder.items():
+                oprot.writeString(kiter407.encode('utf-8') if sys.version_info[0] == 2 else kiter407)
+                oprot.writeString(viter408.encode('utf-8') if sys.version_info[0] == 2 else viter408)
             oprot.writeMapEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8281,21 +8320,21 @@ class WatchDelta(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.ranges = []
-                    (_etype398, _size395) = iprot.readListBegin()
-                    for _i399 in range(_size395):
-                        _elem400 = RowRange()
-                        _elem400.read(iprot)
-                        self.ranges.append(_elem400)
+                    (_etype412, _size409) = iprot.readListBegin()
+                    for _i413 in range(_size409):
+                        _elem414 = RowRange()
+                        _elem414.read(iprot)
+                        self.ranges.append(_elem414)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.removed = []
-                    (_etype404, _size401) = iprot.readListBegin()
-                    for _i405 in range(_size401):
-                        _elem406 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.removed.append(_elem406)
+                    (_etype418, _size415) = iprot.readListBegin()
+                    for _i419 in range(_size415):
+                        _elem420 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.removed.append(_elem420)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8321,15 +8360,15 @@ class WatchDelta(object):
         if self.ranges is not None:
             oprot.writeFieldBegin('ranges', TType.LIST, 3)
             oprot.writeListBegin(TType.STRUCT, len(self.ranges))
-            for iter407 in self.ranges:
-                iter407.write(oprot)
+            for iter421 in self.ranges:
+                iter421.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.removed is not None:
             oprot.writeFieldBegin('removed', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.removed))
-            for iter408 in self.removed:
-                oprot.writeString(iter408.encode('utf-8') if sys.version_info[0] == 2 else iter408)
+            for iter422 in self.removed:
+                oprot.writeString(iter422.encode('utf-8') if sys.version_info[0] == 2 else iter422)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8801,10 +8840,10 @@ class OntologyEffect(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.examples = []
-                    (_etype412, _size409) = iprot.readListBegin()
-                    for _i413 in range(_size409):
-                        _elem414 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.examples.append(_elem414)
+                    (_etype426, _size423) = iprot.readListBegin()
+                    for _i427 in range(_size423):
+                        _elem428 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.examples.append(_elem428)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8830,8 +8869,8 @@ class OntologyEffect(object):
         if self.examples is not None:
             oprot.writeFieldBegin('examples', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.examples))
-            for iter415 in self.examples:
-                oprot.writeString(iter415.encode('utf-8') if sys.version_info[0] == 2 else iter415)
+            for iter429 in self.examples:
+                oprot.writeString(iter429.encode('utf-8') if sys.version_info[0] == 2 else iter429)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8933,40 +8972,40 @@ class ImpactChange(object):
             elif fid == 6:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype419, _size416) = iprot.readListBegin()
-                    for _i420 in range(_size416):
-                        _elem421 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem421)
+                    (_etype433, _size430) = iprot.readListBegin()
+                    for _i434 in range(_size430):
+                        _elem435 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem435)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 7:
                 if ftype == TType.LIST:
                     self.tokens = []
-                    (_etype425, _size422) = iprot.readListBegin()
-                    for _i426 in range(_size422):
-                        _elem427 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tokens.append(_elem427)
+                    (_etype439, _size436) = iprot.readListBegin()
+                    for _i440 in range(_size436):
+                        _elem441 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tokens.append(_elem441)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 8:
                 if ftype == TType.LIST:
                     self.watches = []
-                    (_etype431, _size428) = iprot.readListBegin()
-                    for _i432 in range(_size428):
-                        _elem433 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.watches.append(_elem433)
+                    (_etype445, _size442) = iprot.readListBegin()
+                    for _i446 in range(_size442):
+                        _elem447 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.watches.append(_elem447)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.callers = []
-                    (_etype437, _size434) = iprot.readListBegin()
-                    for _i438 in range(_size434):
-                        _elem439 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.callers.append(_elem439)
+                    (_etype451, _size448) = iprot.readListBegin()
+                    for _i452 in range(_size448):
+                        _elem453 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.callers.append(_elem453)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9024,29 +9063,29 @@ class ImpactChange(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 6)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter440 in self.services:
-                oprot.writeString(iter440.encode('utf-8') if sys.version_info[0] == 2 else iter440)
+            for iter454 in self.services:
+                oprot.writeString(iter454.encode('utf-8') if sys.version_info[0] == 2 else iter454)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tokens is not None:
             oprot.writeFieldBegin('tokens', TType.LIST, 7)
             oprot.writeListBegin(TType.STRING, len(self.tokens))
-            for iter441 in self.tokens:
-                oprot.writeString(iter441.encode('utf-8') if sys.version_info[0] == 2 else iter441)
+            for iter455 in self.tokens:
+                oprot.writeString(iter455.encode('utf-8') if sys.version_info[0] == 2 else iter455)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.watches is not None:
             oprot.writeFieldBegin('watches', TType.LIST, 8)
             oprot.writeListBegin(TType.STRING, len(self.watches))
-            for iter442 in self.watches:
-                oprot.writeString(iter442.encode('utf-8') if sys.version_info[0] == 2 else iter442)
+            for iter456 in self.watches:
+                oprot.writeString(iter456.encode('utf-8') if sys.version_info[0] == 2 else iter456)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.callers is not None:
             oprot.writeFieldBegin('callers', TType.LIST, 9)
             oprot.writeListBegin(TType.STRING, len(self.callers))
-            for iter443 in self.callers:
-                oprot.writeString(iter443.encode('utf-8') if sys.version_info[0] == 2 else iter443)
+            for iter457 in self.callers:
+                oprot.writeString(iter457.encode('utf-8') if sys.version_info[0] == 2 else iter457)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -9136,11 +9175,11 @@ class OntologyImpact(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.changes = []
-                    (_etype447, _size444) = iprot.readListBegin()
-                    for _i448 in range(_size444):
-                        _elem449 = ImpactChange()
-                        _elem449.read(iprot)
-                        self.changes.append(_elem449)
+                    (_etype461, _size458) = iprot.readListBegin()
+                    for _i462 in range(_size458):
+                        _elem463 = ImpactChange()
+                        _elem463.read(iprot)
+                        self.changes.append(_elem463)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9157,10 +9196,10 @@ class OntologyImpact(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.incomplete = []
-                    (_etype453, _size450) = iprot.readListBegin()
-                    for _i454 in range(_size450):
-                        _elem455 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.incomplete.append(_elem455)
+                    (_etype467, _size464) = iprot.readListBegin()
+                    for _i468 in range(_size464):
+                        _elem469 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.incomplete.append(_elem469)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9182,8 +9221,8 @@ class OntologyImpact(object):
         if self.changes is not None:
             oprot.writeFieldBegin('changes', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.changes))
-            for iter456 in self.changes:
-                iter456.write(oprot)
+            for iter470 in self.changes:
+                iter470.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -9197,8 +9236,8 @@ class OntologyImpact(object):
         if self.incomplete is not None:
             oprot.writeFieldBegin('incomplete', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.incomplete))
-            for iter457 in self.incomplete:
-                oprot.writeString(iter457.encode('utf-8') if sys.version_info[0] == 2 else iter457)
+            for iter471 in self.incomplete:
+                oprot.writeString(iter471.encode('utf-8') if sys.version_info[0] == 2 else iter471)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9269,10 +9308,10 @@ class OntologyReceipt(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.warnings = []
-                    (_etype461, _size458) = iprot.readListBegin()
-                    for _i462 in range(_size458):
-                        _elem463 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.warnings.append(_elem463)
+                    (_etype475, _size472) = iprot.readListBegin()
+                    for _i476 in range(_size472):
+                        _elem477 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.warnings.append(_elem477)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9316,8 +9355,8 @@ class OntologyReceipt(object):
         if self.warnings is not None:
             oprot.writeFieldBegin('warnings', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.warnings))
-            for iter464 in self.warnings:
-                oprot.writeString(iter464.encode('utf-8') if sys.version_info[0] == 2 else iter464)
+            for iter478 in self.warnings:
+                oprot.writeString(iter478.encode('utf-8') if sys.version_info[0] == 2 else iter478)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.effect is not None:
@@ -9452,10 +9491,10 @@ class ChangeOntologyQuery(object):
             elif fid == 11:
                 if ftype == TType.LIST:
                     self.ignoreCallers = []
-                    (_etype468, _size465) = iprot.readListBegin()
-                    for _i469 in range(_size465):
-                        _elem470 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.ignoreCallers.append(_elem470)
+                    (_etype482, _size479) = iprot.readListBegin()
+                    for _i483 in range(_size479):
+                        _elem484 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.ignoreCallers.append(_elem484)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9519,8 +9558,8 @@ class ChangeOntologyQuery(object):
         if self.ignoreCallers is not None:
             oprot.writeFieldBegin('ignoreCallers', TType.LIST, 11)
             oprot.writeListBegin(TType.STRING, len(self.ignoreCallers))
-            for iter471 in self.ignoreCallers:
-                oprot.writeString(iter471.encode('utf-8') if sys.version_info[0] == 2 else iter471)
+            for iter485 in self.ignoreCallers:
+                oprot.writeString(iter485.encode('utf-8') if sys.version_info[0] == 2 else iter485)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.allowIncomplete is not None:
@@ -9818,10 +9857,10 @@ class FormerName(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype475, _size472) = iprot.readListBegin()
-                    for _i476 in range(_size472):
-                        _elem477 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem477)
+                    (_etype489, _size486) = iprot.readListBegin()
+                    for _i490 in range(_size486):
+                        _elem491 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem491)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9843,8 +9882,8 @@ class FormerName(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter478 in self.services:
-                oprot.writeString(iter478.encode('utf-8') if sys.version_info[0] == 2 else iter478)
+            for iter492 in self.services:
+                oprot.writeString(iter492.encode('utf-8') if sys.version_info[0] == 2 else iter492)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9919,30 +9958,30 @@ class ConceptSummary(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.synonyms = []
-                    (_etype482, _size479) = iprot.readListBegin()
-                    for _i483 in range(_size479):
-                        _elem484 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.synonyms.append(_elem484)
+                    (_etype496, _size493) = iprot.readListBegin()
+                    for _i497 in range(_size493):
+                        _elem498 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.synonyms.append(_elem498)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.parents = []
-                    (_etype488, _size485) = iprot.readListBegin()
-                    for _i489 in range(_size485):
-                        _elem490 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.parents.append(_elem490)
+                    (_etype502, _size499) = iprot.readListBegin()
+                    for _i503 in range(_size499):
+                        _elem504 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.parents.append(_elem504)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.children = []
-                    (_etype494, _size491) = iprot.readListBegin()
-                    for _i495 in range(_size491):
-                        _elem496 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.children.append(_elem496)
+                    (_etype508, _size505) = iprot.readListBegin()
+                    for _i509 in range(_size505):
+                        _elem510 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.children.append(_elem510)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9964,11 +10003,11 @@ class ConceptSummary(object):
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.was = []
-                    (_etype500, _size497) = iprot.readListBegin()
-                    for _i501 in range(_size497):
-                        _elem502 = FormerName()
-                        _elem502.read(iprot)
-                        self.was.append(_elem502)
+                    (_etype514, _size511) = iprot.readListBegin()
+                    for _i515 in range(_size511):
+                        _elem516 = FormerName()
+                        _elem516.read(iprot)
+                        self.was.append(_elem516)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9994,22 +10033,22 @@ class ConceptSummary(object):
         if self.synonyms is not None:
             oprot.writeFieldBegin('synonyms', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.synonyms))
-            for iter503 in self.synonyms:
-                oprot.writeString(iter503.encode('utf-8') if sys.version_info[0] == 2 else iter503)
+            for iter517 in self.synonyms:
+                oprot.writeString(iter517.encode('utf-8') if sys.version_info[0] == 2 else iter517)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.parents is not None:
             oprot.writeFieldBegin('parents', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.parents))
-            for iter504 in self.parents:
-                oprot.writeString(iter504.encode('utf-8') if sys.version_info[0] == 2 else iter504)
+            for iter518 in self.parents:
+                oprot.writeString(iter518.encode('utf-8') if sys.version_info[0] == 2 else iter518)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.children is not None:
             oprot.writeFieldBegin('children', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.children))
-            for iter505 in self.children:
-                oprot.writeString(iter505.encode('utf-8') if sys.version_info[0] == 2 else iter505)
+            for iter519 in self.children:
+                oprot.writeString(iter519.encode('utf-8') if sys.version_info[0] == 2 else iter519)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.childCount is not None:
@@ -10027,8 +10066,8 @@ class ConceptSummary(object):
         if self.was is not None:
             oprot.writeFieldBegin('was', TType.LIST, 9)
             oprot.writeListBegin(TType.STRUCT, len(self.was))
-            for iter506 in self.was:
-                iter506.write(oprot)
+            for iter520 in self.was:
+                iter520.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -10091,11 +10130,11 @@ class ConceptList(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.concepts = []
-                    (_etype510, _size507) = iprot.readListBegin()
-                    for _i511 in range(_size507):
-                        _elem512 = ConceptSummary()
-                        _elem512.read(iprot)
-                        self.concepts.append(_elem512)
+                    (_etype524, _size521) = iprot.readListBegin()
+                    for _i525 in range(_size521):
+                        _elem526 = ConceptSummary()
+                        _elem526.read(iprot)
+                        self.concepts.append(_elem526)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10128,8 +10167,8 @@ class ConceptList(object):
         if self.concepts is not None:
             oprot.writeFieldBegin('concepts', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.concepts))
-            for iter513 in self.concepts:
-                iter513.write(oprot)
+            for iter527 in self.concepts:
+                iter527.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.total is not None:
@@ -10297,40 +10336,40 @@ class TokenLimits(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.names = []
-                    (_etype517, _size514) = iprot.readListBegin()
-                    for _i518 in range(_size514):
-                        _elem519 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.names.append(_elem519)
+                    (_etype531, _size528) = iprot.readListBegin()
+                    for _i532 in range(_size528):
+                        _elem533 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.names.append(_elem533)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.namePrefixes = []
-                    (_etype523, _size520) = iprot.readListBegin()
-                    for _i524 in range(_size520):
-                        _elem525 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.namePrefixes.append(_elem525)
+                    (_etype537, _size534) = iprot.readListBegin()
+                    for _i538 in range(_size534):
+                        _elem539 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.namePrefixes.append(_elem539)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.tagPrefixes = []
-                    (_etype529, _size526) = iprot.readListBegin()
-                    for _i530 in range(_size526):
-                        _elem531 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tagPrefixes.append(_elem531)
+                    (_etype543, _size540) = iprot.readListBegin()
+                    for _i544 in range(_size540):
+                        _elem545 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tagPrefixes.append(_elem545)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.concepts = []
-                    (_etype535, _size532) = iprot.readListBegin()
-                    for _i536 in range(_size532):
-                        _elem537 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.concepts.append(_elem537)
+                    (_etype549, _size546) = iprot.readListBegin()
+                    for _i550 in range(_size546):
+                        _elem551 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.concepts.append(_elem551)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10348,29 +10387,29 @@ class TokenLimits(object):
         if self.names is not None:
             oprot.writeFieldBegin('names', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.names))
-            for iter538 in self.names:
-                oprot.writeString(iter538.encode('utf-8') if sys.version_info[0] == 2 else iter538)
+            for iter552 in self.names:
+                oprot.writeString(iter552.encode('utf-8') if sys.version_info[0] == 2 else iter552)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.namePrefixes is not None:
             oprot.writeFieldBegin('namePrefixes', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.namePrefixes))
-            for iter539 in self.namePrefixes:
-                oprot.writeString(iter539.encode('utf-8') if sys.version_info[0] == 2 else iter539)
+            for iter553 in self.namePrefixes:
+                oprot.writeString(iter553.encode('utf-8') if sys.version_info[0] == 2 else iter553)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tagPrefixes is not None:
             oprot.writeFieldBegin('tagPrefixes', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.tagPrefixes))
-            for iter540 in self.tagPrefixes:
-                oprot.writeString(iter540.encode('utf-8') if sys.version_info[0] == 2 else iter540)
+            for iter554 in self.tagPrefixes:
+                oprot.writeString(iter554.encode('utf-8') if sys.version_info[0] == 2 else iter554)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.concepts is not None:
             oprot.writeFieldBegin('concepts', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.concepts))
-            for iter541 in self.concepts:
-                oprot.writeString(iter541.encode('utf-8') if sys.version_info[0] == 2 else iter541)
+            for iter555 in self.concepts:
+                oprot.writeString(iter555.encode('utf-8') if sys.version_info[0] == 2 else iter555)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -10423,10 +10462,10 @@ class TokenRule(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype545, _size542) = iprot.readListBegin()
-                    for _i546 in range(_size542):
-                        _elem547 = iprot.readI32()
-                        self.scopes.append(_elem547)
+                    (_etype559, _size556) = iprot.readListBegin()
+                    for _i560 in range(_size556):
+                        _elem561 = iprot.readI32()
+                        self.scopes.append(_elem561)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10439,20 +10478,20 @@ class TokenRule(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.namespaces = []
-                    (_etype551, _size548) = iprot.readListBegin()
-                    for _i552 in range(_size548):
-                        _elem553 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.namespaces.append(_elem553)
+                    (_etype565, _size562) = iprot.readListBegin()
+                    for _i566 in range(_size562):
+                        _elem567 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.namespaces.append(_elem567)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.tags = []
-                    (_etype557, _size554) = iprot.readListBegin()
-                    for _i558 in range(_size554):
-                        _elem559 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tags.append(_elem559)
+                    (_etype571, _size568) = iprot.readListBegin()
+                    for _i572 in range(_size568):
+                        _elem573 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tags.append(_elem573)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10470,8 +10509,8 @@ class TokenRule(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 1)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter560 in self.scopes:
-                oprot.writeI32(iter560)
+            for iter574 in self.scopes:
+                oprot.writeI32(iter574)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -10481,15 +10520,15 @@ class TokenRule(object):
         if self.namespaces is not None:
             oprot.writeFieldBegin('namespaces', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.namespaces))
-            for iter561 in self.namespaces:
-                oprot.writeString(iter561.encode('utf-8') if sys.version_info[0] == 2 else iter561)
+            for iter575 in self.namespaces:
+                oprot.writeString(iter575.encode('utf-8') if sys.version_info[0] == 2 else iter575)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tags is not None:
             oprot.writeFieldBegin('tags', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.tags))
-            for iter562 in self.tags:
-                oprot.writeString(iter562.encode('utf-8') if sys.version_info[0] == 2 else iter562)
+            for iter576 in self.tags:
+                oprot.writeString(iter576.encode('utf-8') if sys.version_info[0] == 2 else iter576)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -10546,10 +10585,10 @@ class TokenQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype566, _size563) = iprot.readListBegin()
-                    for _i567 in range(_size563):
-                        _elem568 = iprot.readI32()
-                        self.scopes.append(_elem568)
+                    (_etype580, _size577) = iprot.readListBegin()
+                    for _i581 in range(_size577):
+                        _elem582 = iprot.readI32()
+                        self.scopes.append(_elem582)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10572,11 +10611,11 @@ class TokenQuery(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.rules = []
-                    (_etype572, _size569) = iprot.readListBegin()
-                    for _i573 in range(_size569):
-                        _elem574 = TokenRule()
-                        _elem574.read(iprot)
-                        self.rules.append(_elem574)
+                    (_etype586, _size583) = iprot.readListBegin()
+                    for _i587 in range(_size583):
+                        _elem588 = TokenRule()
+                        _elem588.read(iprot)
+                        self.rules.append(_elem588)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10600,8 +10639,8 @@ class TokenQuery(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 1)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter575 in self.scopes:
-                oprot.writeI32(iter575)
+            for iter589 in self.scopes:
+                oprot.writeI32(iter589)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -10619,8 +10658,8 @@ class TokenQuery(object):
         if self.rules is not None:
             oprot.writeFieldBegin('rules', TType.LIST, 5)
             oprot.writeListBegin(TType.STRUCT, len(self.rules))
-            for iter576 in self.rules:
-                iter576.write(oprot)
+            for iter590 in self.rules:
+                iter590.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -10697,10 +10736,10 @@ class TokenInfo(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype580, _size577) = iprot.readListBegin()
-                    for _i581 in range(_size577):
-                        _elem582 = iprot.readI32()
-                        self.scopes.append(_elem582)
+                    (_etype594, _size591) = iprot.readListBegin()
+                    for _i595 in range(_size591):
+                        _elem596 = iprot.readI32()
+                        self.scopes.append(_elem596)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10738,11 +10777,11 @@ class TokenInfo(object):
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.rules = []
-                    (_etype586, _size583) = iprot.readListBegin()
-                    for _i587 in range(_size583):
-                        _elem588 = TokenRule()
-                        _elem588.read(iprot)
-                        self.rules.append(_elem588)
+                    (_etype600, _size597) = iprot.readListBegin()
+                    for _i601 in range(_size597):
+                        _elem602 = TokenRule()
+                        _elem602.read(iprot)
+                        self.rules.append(_elem602)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10774,8 +10813,8 @@ class TokenInfo(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 2)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter589 in self.scopes:
-                oprot.writeI32(iter589)
+            for iter603 in self.scopes:
+                oprot.writeI32(iter603)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -10805,8 +10844,8 @@ class TokenInfo(object):
         if self.rules is not None:
             oprot.writeFieldBegin('rules', TType.LIST, 9)
             oprot.writeListBegin(TType.STRUCT, len(self.rules))
-            for iter590 in self.rules:
-                iter590.write(oprot)
+            for iter604 in self.rules:
+                iter604.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.lastUsedMillis is not None:
@@ -10884,10 +10923,10 @@ class NewToken(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.warnings = []
-                    (_etype594, _size591) = iprot.readListBegin()
-                    for _i595 in range(_size591):
-                        _elem596 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.warnings.append(_elem596)
+                    (_etype608, _size605) = iprot.readListBegin()
+                    for _i609 in range(_size605):
+                        _elem610 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.warnings.append(_elem610)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10913,8 +10952,8 @@ class NewToken(object):
         if self.warnings is not None:
             oprot.writeFieldBegin('warnings', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.warnings))
-            for iter597 in self.warnings:
-                oprot.writeString(iter597.encode('utf-8') if sys.version_info[0] == 2 else iter597)
+            for iter611 in self.warnings:
+                oprot.writeString(iter611.encode('utf-8') if sys.version_info[0] == 2 else iter611)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -11047,10 +11086,10 @@ class NamespaceDefinition(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.fallback = []
-                    (_etype601, _size598) = iprot.readListBegin()
-                    for _i602 in range(_size598):
-                        _elem603 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.fallback.append(_elem603)
+                    (_etype615, _size612) = iprot.readListBegin()
+                    for _i616 in range(_size612):
+                        _elem617 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.fallback.append(_elem617)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -11077,8 +11116,8 @@ class NamespaceDefinition(object):
         if self.fallback is not None:
             oprot.writeFieldBegin('fallback', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.fallback))
-            for iter604 in self.fallback:
-                oprot.writeString(iter604.encode('utf-8') if sys.version_info[0] == 2 else iter604)
+            for iter618 in self.fallback:
+                oprot.writeString(iter618.encode('utf-8') if sys.version_info[0] == 2 else iter618)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.instancesMax is not None:
@@ -11463,11 +11502,11 @@ class PersistentListing(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.registrations = []
-                    (_etype608, _size605) = iprot.readListBegin()
-                    for _i609 in range(_size605):
-                        _elem610 = RegisterQuery()
-                        _elem610.read(iprot)
-                        self.registrations.append(_elem610)
+                    (_etype622, _size619) = iprot.readListBegin()
+                    for _i623 in range(_size619):
+                        _elem624 = RegisterQuery()
+                        _elem624.read(iprot)
+                        self.registrations.append(_elem624)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -11490,8 +11529,8 @@ class PersistentListing(object):
         if self.registrations is not None:
             oprot.writeFieldBegin('registrations', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.registrations))
-            for iter611 in self.registrations:
-                iter611.write(oprot)
+            for iter625 in self.registrations:
+                iter625.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -11552,21 +11591,21 @@ class AdminState(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.tokens = []
-                    (_etype615, _size612) = iprot.readListBegin()
-                    for _i616 in range(_size612):
-                        _elem617 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tokens.append(_elem617)
+                    (_etype629, _size626) = iprot.readListBegin()
+                    for _i630 in range(_size626):
+                        _elem631 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tokens.append(_elem631)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.overrides = []
-                    (_etype621, _size618) = iprot.readListBegin()
-                    for _i622 in range(_size618):
-                        _elem623 = StatusQuery()
-                        _elem623.read(iprot)
-                        self.overrides.append(_elem623)
+                    (_etype635, _size632) = iprot.readListBegin()
+                    for _i636 in range(_size632):
+                        _elem637 = StatusQuery()
+                        _elem637.read(iprot)
+                        self.overrides.append(_elem637)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -11578,22 +11617,22 @@ class AdminState(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.weights = []
-                    (_etype627, _size624) = iprot.readListBegin()
-                    for _i628 in range(_size624):
-                        _elem629 = WeightQuery()
-                        _elem629.read(iprot)
-                        self.weights.append(_elem629)
+                    (_etype641, _size638) = iprot.readListBegin()
+                    for _i642 in range(_size638):
+                        _elem643 = WeightQuery()
+                        _elem643.read(iprot)
+                        self.weights.append(_elem643)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 5:
                 if ftype == TType.MAP:
                     self.serviceNames = {}
-                    (_ktype631, _vtype632, _size630) = iprot.readMapBegin()
-                    for _i634 in range(_size630):
-                        _key635 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        _val636 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.serviceNames[_key635] = _val636
+                    (_ktype645, _vtype646, _size644) = iprot.readMapBegin()
+                    for _i648 in range(_size644):
+                        _key649 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        _val650 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.serviceNames[_key649] = _val650
                     iprot.readMapEnd()
                 else:
                     iprot.skip(ftype)
@@ -11611,15 +11650,15 @@ class AdminState(object):
         if self.tokens is not None:
             oprot.writeFieldBegin('tokens', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.tokens))
-            for iter637 in self.tokens:
-                oprot.writeString(iter637.encode('utf-8') if sys.version_info[0] == 2 else iter637)
+            for iter651 in self.tokens:
+                oprot.writeString(iter651.encode('utf-8') if sys.version_info[0] == 2 else iter651)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.overrides is not None:
             oprot.writeFieldBegin('overrides', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.overrides))
-            for iter638 in self.overrides:
-                iter638.write(oprot)
+            for iter652 in self.overrides:
+                iter652.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -11629,16 +11668,16 @@ class AdminState(object):
         if self.weights is not None:
             oprot.writeFieldBegin('weights', TType.LIST, 4)
             oprot.writeListBegin(TType.STRUCT, len(self.weights))
-            for iter639 in self.weights:
-                iter639.write(oprot)
+            for iter653 in self.weights:
+                iter653.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.serviceNames is not None:
             oprot.writeFieldBegin('serviceNames', TType.MAP, 5)
             oprot.writeMapBegin(TType.STRING, TType.STRING, len(self.serviceNames))
-            for kiter640, viter641 in self.serviceNames.items():
-                oprot.writeString(kiter640.encode('utf-8') if sys.version_info[0] == 2 else kiter640)
-                oprot.writeString(viter641.encode('utf-8') if sys.version_info[0] == 2 else viter641)
+            for kiter654, viter655 in self.serviceNames.items():
+                oprot.writeString(kiter654.encode('utf-8') if sys.version_info[0] == 2 else kiter654)
+                oprot.writeString(viter655.encode('utf-8') if sys.version_info[0] == 2 else viter655)
             oprot.writeMapEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -11914,10 +11953,10 @@ class NodeStatus(object):
             elif fid == 10:
                 if ftype == TType.LIST:
                     self.voters = []
-                    (_etype645, _size642) = iprot.readListBegin()
-                    for _i646 in range(_size642):
-                        _elem647 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.voters.append(_elem647)
+                    (_etype659, _size656) = iprot.readListBegin()
+                    for _i660 in range(_size656):
+                        _elem661 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.voters.append(_elem661)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -11991,8 +12030,8 @@ class NodeStatus(object):
         if self.voters is not None:
             oprot.writeFieldBegin('voters', TType.LIST, 10)
             oprot.writeListBegin(TType.STRING, len(self.voters))
-            for iter648 in self.voters:
-                oprot.writeString(iter648.encode('utf-8') if sys.version_info[0] == 2 else iter648)
+            for iter662 in self.voters:
+                oprot.writeString(iter662.encode('utf-8') if sys.version_info[0] == 2 else iter662)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.pingMillis is not None:
@@ -12631,6 +12670,8 @@ ReportedSelection.thrift_spec = (
     (6, TType.LIST, 'tags', (TType.STRING, 'UTF8', False), None, ),  # 6
     (7, TType.LIST, 'terms', (TType.STRING, 'UTF8', False), None, ),  # 7
     (8, TType.LIST, 'judged', (TType.I64, None, False), None, ),  # 8
+    (9, TType.LIST, 'patterns', (TType.LIST, (TType.STRING, 'UTF8', False), False), None, ),  # 9
+    (10, TType.BOOL, 'patternsComplete', None, None, ),  # 10
 )
 all_structs.append(ReportSelectionQuery)
 ReportSelectionQuery.thrift_spec = (
