@@ -52,11 +52,12 @@ final class GeneratedClientTest {
     @Test
     void registersRenewsDrainsAndDeregisters() throws ApiException {
         InstancesApi instances = new InstancesApi(CLIENT);
-        LeaseGrant grant = instances.registerNew(new NewRegistration()
+        NewRegistration cards = new NewRegistration()
                 .service("cards")
                 .host("10.0.0.5")
                 .port(8080)
-                .leaseMillis(600_000L));
+                .leaseMillis(600_000L);
+        LeaseGrant grant = instances.registerNew(cards, null, "*");
         String id = grant.getInstanceId();
         long generation = grant.getGeneration();
         assertThat(generation).isGreaterThan(Integer.MAX_VALUE);
@@ -69,10 +70,10 @@ final class GeneratedClientTest {
                 .isThrownBy(() -> instances.renew(id, generation - 1))
                 .satisfies(error -> assertThat(error.getCode()).isEqualTo(409));
 
-        instances.setStatus(id, new StatusChange().status(StatusWord.OUT_OF_SERVICE), null, null, null, null, null);
+        instances.setStatus(id, new StatusChange().status(StatusWord.OUT_OF_SERVICE), null, null, null, null, null, null, null);
         assertThat(instances.instance(id, null).getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
 
-        instances.deregister(id, generation, null, null, null, null, null);
+        instances.deregister(id, generation, null, null, null, null, null, null, null);
         assertThat(instances.heartbeat(heartbeat).getUnknown()).hasSize(1);
     }
 

@@ -27,7 +27,7 @@ public final class RestApi {
         routes.addAll(new CallerRoutes(services.callers()).routes());
         routes.addAll(new PlanRoutes(services.guard()).routes());
         routes.addAll(new InstanceRoutes(services).routes());
-        routes.addAll(new DescriptionRoutes(services.descriptions()).routes());
+        routes.addAll(new DescriptionRoutes(services.descriptions(), services.registrations()).routes());
         routes.addAll(new SemanticRoutes(services.queries(), services.explanations(), services.ontologies()).routes());
         routes.addAll(new QueryRoutes(services.explanations()).routes());
         routes.addAll(new WatchRoutes(services.watches()).routes());

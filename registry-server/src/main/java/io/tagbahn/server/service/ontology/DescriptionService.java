@@ -9,6 +9,7 @@ import io.tagbahn.model.Signal;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.SourceFormat;
+import io.tagbahn.semantics.internal.Concepts;
 import io.tagbahn.semantics.internal.Jena;
 import io.tagbahn.semantics.internal.MemoryBudget;
 import io.tagbahn.semantics.internal.TermClosure;
@@ -56,6 +57,15 @@ public final class DescriptionService implements AutoCloseable {
         this.guard = guard;
         this.limits = limits;
         threads.allowCoreThreadTimeOut(true);
+    }
+
+    /** Returns the concepts, for a caller that may resolve their names. */
+    public CompletionStage<Concepts> concepts(CallContext context) {
+        return guard.read(
+                context,
+                Permissions.RESOLVE_CONCEPTS,
+                deadlineNanos ->
+                        CompletableFuture.completedFuture(guard.closure().concepts()));
     }
 
     /**
