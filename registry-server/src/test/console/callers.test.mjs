@@ -132,7 +132,7 @@ test('a dialog names the callers that would be left with nothing, and stops for 
   await shows('dialog .problems li', ['checkout asks for shipping', 'returns asks for parcels']);
   assert.equal(await statusOf('parcels-1'), 'UP');
 
-  await click('Drain', page.locator('dialog'));
+  await click('Drain anyway');
   await page.getByText('parcels-1 is draining.').waitFor();
 });
 

@@ -109,11 +109,6 @@ async function loaded(hash) {
   }
 }
 
-async function withPrefix() {
-  await go('#/meaning');
-  await page.evaluate(() => localStorage.setItem('tagbahn.prefixes', '=http://example.org/obras#'));
-}
-
 async function picture(name) {
   if (PICTURES) {
     mkdirSync(PICTURES, { recursive: true });
@@ -168,14 +163,13 @@ const targets = async name => (await node.call('GET', '/v1/sd?service=' + name))
 const everywhere = async name => [await dns(name), await http(name), await sparql(name), await targets(name), await thrift(name)];
 
 test('the case study is answered with its explanation drawn', async () => {
-  await withPrefix();
   await go(HORROR);
   const graph = page.locator('svg.graph');
   await graph.waitFor();
   const boxes = kind => graph.locator(`.box.${kind} > text`).allTextContents();
-  assert.deepEqual(await boxes('asked'), [':Obra :temUmGenero :Terror']);
-  assert.deepEqual((await boxes('term')).sort(), [':Filme', ':Livro', ':Obra']);
-  assert.deepEqual((await boxes('tag')).sort(), [':Filme :temUmGenero :Terror', ':Livro :temUmGenero :Terror']);
+  assert.deepEqual(await boxes('asked'), ['Obra temUmGenero Terror']);
+  assert.deepEqual((await boxes('term')).sort(), ['Filme', 'Livro', 'Obra']);
+  assert.deepEqual((await boxes('tag')).sort(), ['Filme temUmGenero Terror', 'Livro temUmGenero Terror']);
   assert.deepEqual((await graph.locator('.line-axiom > text').allTextContents()), ['rdfs:subClassOf', 'rdfs:subClassOf']);
   const rows = await page.locator('table[aria-label=Matches] tbody tr').allInnerTexts();
   assert.equal(rows.length, 2);
@@ -183,16 +177,15 @@ test('the case study is answered with its explanation drawn', async () => {
   await picture('console-meaning');
 
   await page.getByRole('button', { name: 'Why <http://example.org/obras#Livro>' }).click();
-  assert.deepEqual(await page.locator('.why li').allInnerTexts(), [':Livro rdfs:subClassOf :Obra']);
-  assert.deepEqual((await boxes('term')).sort(), [':Livro', ':Obra']);
+  assert.deepEqual(await page.locator('.why li').allInnerTexts(), ['Livro rdfs:subClassOf Obra']);
+  assert.deepEqual((await boxes('term')).sort(), ['Livro', 'Obra']);
 });
 
 test('a concept is the root of what is drawn, and what is the same is led to directly', async () => {
-  await withPrefix();
   await go('#/meaning?' + new URLSearchParams({ kind: 'concept', q: ':Obra' }));
   await page.locator('svg.graph').waitFor();
-  assert.deepEqual(await page.locator('.box.asked > text').allTextContents(), [':Obra']);
-  assert.deepEqual((await page.locator('.box.term > text').allTextContents()).sort(), [':Livro', ':Pintura']);
+  assert.deepEqual(await page.locator('.box.asked > text').allTextContents(), ['Obra']);
+  assert.deepEqual((await page.locator('.box.term > text').allTextContents()).sort(), ['Livro', 'Pintura']);
   assert.deepEqual(await page.locator('.line-part > text').allTextContents(), ['same']);
 });
 
@@ -223,6 +216,7 @@ test('an instance that is drained in the console is gone from DNS, HTTP, SPARQL,
   await details.getByRole('button', { name: 'Drain…' }).click();
   await asked.getByLabel('Reason').fill('disk is full');
   await asked.getByRole('button', { name: 'Drain' }).click();
+  await asked.getByRole('button', { name: 'Drain anyway' }).click();
   await asked.waitFor({ state: 'detached' });
   assert.deepEqual(await everywhere('drained'), [0, 0, 0, 0, 0]);
   await details.getByText('operator override is draining: disk is full').waitFor();
@@ -364,7 +358,6 @@ test('the focus stays where it is while lists are read again', async () => {
 for (const scheme of ['light', 'dark']) {
   test(`all text is readable when it is ${scheme}`, async () => {
     await open({ colorScheme: scheme });
-    await withPrefix();
     for (const hash of [...VIEWS.map(each => '#/' + each), HORROR, '#/services?instance=obras%2F1']) {
       await go(hash);
       await loaded(hash);
@@ -419,7 +412,6 @@ function faintTexts() {
 
 test('it fits a phone 360 pixels wide', async () => {
   await open({ viewport: { width: 360, height: 740 }, hasTouch: true, isMobile: true });
-  await withPrefix();
   for (const hash of [...VIEWS.map(each => '#/' + each), HORROR, '#/services?instance=obras%2F2', '#/tags?q=service-2&exact=true']) {
     await go(hash);
     await loaded(hash);
@@ -518,7 +510,6 @@ test('what comes and goes is seen as it does', async () => {
   await node.call('DELETE', '/v1/instances/live%2F1');
   await page.locator('.log li', { hasText: /removed.*live-one/s }).waitFor();
 
-  await withPrefix();
   await go('#/changes?' + new URLSearchParams({ what: 'concept', q: ':Obra' }));
   await page.getByText('Watching 3 instances under 3 tags').waitFor();
   await node.register('live/2', { service: 'live-two', tags: [NS + 'Livro'] });

@@ -159,7 +159,7 @@ test('a database is registered persistently, and deregistered', async () => {
   assert.equal((await node.call('GET', path)).status, 404);
 });
 
-test('registering the id of a running instance needs a second confirmation', async () => {
+test('registering the id of a running instance needs a button of its own', async () => {
   for (const id of ['ledger-1', '']) {
     const running = { id: id || undefined, service: 'ledger', host: 'ledger.example', port: 7000, tags: ['v2'], leaseMillis: 600_000 };
     const path = '/v1/instances/' + encodeURIComponent((await node.call('POST', '/v1/instances', running)).body.instanceId);
@@ -170,10 +170,10 @@ test('registering the id of a running instance needs a second confirmation', asy
     await dialog.getByLabel('Port').fill('7000');
     await dialog.getByLabel('Instance ID').fill(id);
     await click('Register', dialog);
-    await dialog.getByText(/A running instance of ledger.*confirm again/).waitFor();
+    await dialog.getByText('A running instance already has the id').waitFor();
     assert.deepEqual((await node.call('GET', path)).body.tags, ['v2']);
 
-    await click('Register', dialog);
+    await click('Replace the instance', dialog);
     await dialog.waitFor({ state: 'hidden' });
     assert.deepEqual((await node.call('GET', path)).body.tags, []);
     await node.call('DELETE', path);

@@ -70,7 +70,6 @@ beforeEach(async () => {
   page.setDefaultTimeout(30_000);
   page.on('pageerror', error => errors.push(String(error)));
   await page.clock.install();
-  await page.addInitScript(prefixes => localStorage.setItem('tagbahn.prefixes', prefixes), `=${SHOP}#`);
 });
 
 afterEach(async () => {
@@ -187,6 +186,7 @@ test('a dialog survives a stray click, a long drag and a double click', async ()
   await page.mouse.down({ clickCount: 2 });
   await page.mouse.up({ clickCount: 2 });
   await button('Cancel').click();
+  await button('Discard').click();
   assert.equal((await node.call('GET', '/v1/instances/cards-1')).body.host, '10.1.2.3');
 
   await open('query', { all: 'payment' });
@@ -202,7 +202,7 @@ test('on a phone, a sentence says why an instance matches', async () => {
   await page.setViewportSize({ width: 375, height: 667 });
   await open('query', { all: 'payment' });
   await button('Why cards-1').click();
-  await page.getByText(/^It matches because cards is a :card-payment and :card-payment is a :payment/).waitFor();
+  await page.getByText(/^It matches because cards is a card-payment and card-payment is a payment/).waitFor();
   assert.equal(await page.locator('dialog svg.graph:visible').count(), 0);
   if (process.env.CONSOLE_PICTURES) {
     await page.screenshot({ path: join(process.env.CONSOLE_PICTURES, 'console-why-phone.png') });

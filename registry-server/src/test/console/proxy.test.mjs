@@ -32,6 +32,8 @@ let node;
 let nginx;
 let browser;
 let base;
+/** The same location, with TLS between the browser and nginx too. */
+let secureBase;
 let token;
 let log = '';
 
@@ -84,14 +86,16 @@ async function startNode(port) {
   token = (await readFile(join(folder, 'data/operator.token'), 'utf8')).trim();
 }
 
-async function startNginx(port, nodePort) {
+async function startNginx(port, securePort, nodePort) {
   const [, location] = /```nginx\n(.*?)```/s.exec(await readFile(join(ROOT, 'docs/reference/http.md'), 'utf8'));
   await writeFile(join(folder, 'htpasswd'), LOGIN.replace(':', ':{PLAIN}') + '\n');
   await writeFile(join(folder, 'nginx.conf'), `daemon off; master_process off; pid nginx.pid; error_log stderr; events {}
     http {
       access_log off;
       ${['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(each => `${each}_temp_path ${each};`).join(' ')}
-      server { listen 127.0.0.1:${port}; ${location.replace(':8500', ':' + nodePort)} }
+      ssl_certificate ca.pem; ssl_certificate_key tls.key;
+      gzip on; gzip_types application/json application/yaml; gzip_min_length 1;
+      server { listen 127.0.0.1:${port}; listen 127.0.0.1:${securePort} ssl; ${location.replace(':8500', ':' + nodePort)} }
     }`);
   nginx = start('nginx', ['-e', 'stderr', '-p', folder, '-c', join(folder, 'nginx.conf')],
     { env: { PATH: process.env.PATH + ':/usr/sbin' } });
@@ -106,10 +110,11 @@ function call(method, path, body) {
 
 before(async () => {
   folder = await mkdtemp(join(tmpdir(), 'proxy-test-'));
-  const [port, nodePort] = await Promise.all([freePort(), freePort()]);
+  const [port, securePort, nodePort] = await Promise.all([freePort(), freePort(), freePort()]);
   base = `http://127.0.0.1:${port}/registry/`;
+  secureBase = `https://127.0.0.1:${securePort}/registry/`;
   await startNode(nodePort);
-  await startNginx(port, nodePort);
+  await startNginx(port, securePort, nodePort);
   browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox'] });
   await eventually('the token is accepted', async () => (await call('GET', 'v1/services')).ok);
 }, { timeout: 2 * PATIENCE_MILLIS });
@@ -135,6 +140,80 @@ test('the API needs both the login and a token, and its links keep the prefix', 
   assert.equal(new URL((await described.json()).servers[0].url, described.url).href, base);
 });
 
+/** Signs in through nginx over TLS, in a browser profile of its own. */
+async function openSecurely(view) {
+  const [username, password] = LOGIN.split(':');
+  // The browser does not know this test's certificate.
+  const page = await browser.newPage({ ignoreHTTPSErrors: true, httpCredentials: { username, password } });
+  page.setDefaultTimeout(PATIENCE_MILLIS / 2);
+  await page.goto(secureBase + '#/' + view);
+  await page.locator('#token-text').fill(token);
+  await page.keyboard.press('Enter');
+  return page;
+}
+
+const click = (page, name) => page.getByRole('button', { name, exact: true }).click();
+
+test('over TLS, the second editor of a taxonomy sees the first one’s version before overwriting it', async () => {
+  const iri = 'https://travel.example/ns';
+  const path = 'v1/ontologies/-?iri=' + encodeURIComponent(iri);
+  const taxonomy = `ontology: ${iri}\nconcepts:\n  flight: {label: Flies}\n`;
+  const stored = async () => (await call('GET', path + '&format=yaml')).text();
+  await fetch(new URL(path, base), { method: 'PUT', headers: { authorization: BASIC, 'tagbahn-token': token, 'content-type': 'application/yaml' }, body: taxonomy });
+  const [ana, ben] = await Promise.all(['hotel', 'train'].map(async concept => {
+    const page = await openSecurely('ontologies');
+    await click(page, iri);
+    await click(page, 'Edit');
+    await page.locator('#content:focus').fill(`${taxonomy}  ${concept}: {is-a: flight}\n`);
+    return page;
+  }));
+  for (const page of [ana, ben]) {
+    await click(page, 'Upload…');
+    await page.getByText('No breaking change was found').waitFor();
+  }
+  await click(ana, 'Upload');
+  await ana.getByText('Upload result').waitFor();
+  await click(ben, 'Upload');
+  await ben.getByText(/Upload result|Nothing was changed/).waitFor();
+  assert.match(await stored(), /hotel/);
+
+  await ben.getByText('The other version', { exact: true }).click();
+  await ben.locator('dialog pre', { hasText: 'hotel' }).waitFor();
+  if (process.env.CONSOLE_PICTURES) {
+    await ben.screenshot({ path: join(process.env.CONSOLE_PICTURES, 'console-conflict.png') });
+  }
+  await click(ben, 'Overwrite the other version');
+  await ben.getByText('Upload result').waitFor();
+  assert.match(await stored(), /train/);
+  await Promise.all([ana.close(), ben.close()]);
+});
+
+test('a token without limits needs a button of its own, and every secret stays until it is copied', async () => {
+  const page = await openSecurely('tokens');
+  await click(page, 'Create token…');
+  await page.getByLabel('Note').fill('ci');
+  await click(page, 'Create');
+  await page.getByText('It may register and operate every service. It never expires.').waitFor();
+  if (process.env.CONSOLE_PICTURES) {
+    await page.screenshot({ path: join(process.env.CONSOLE_PICTURES, 'console-unlimited.png') });
+  }
+  await click(page, 'Create without limits');
+  const first = await page.getByLabel('New token').inputValue();
+
+  await click(page, 'Create token…');
+  await page.getByLabel('Service names').last().fill('<orders>');
+  await click(page, 'Create');
+  await page.getByText(/^Invalid argument\. Service names: /).waitFor();
+  await page.getByLabel('Service names').last().fill('orders');
+  await click(page, 'Create');
+  await page.getByLabel('New token').nth(1).waitFor();
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  await click(page, 'Sign out');
+  await click(page, 'Keep');
+  assert.equal(await page.getByLabel('New token').first().inputValue(), first);
+  await page.close();
+});
+
 test('the console works after one login', async () => {
   await call('POST', 'v1/instances', { service: 'cards', host: '10.0.0.5', port: 8080, leaseMillis: 600_000 });
   const page = await browser.newPage({ viewport: { width: 1200, height: 760 } });
@@ -158,6 +237,7 @@ test('the console works after one login', async () => {
   await page.getByRole('button', { name: 'cards/10.0.0.5:8080', exact: true }).click();
   await page.locator('dialog').getByRole('button', { name: 'out of service' }).click();
   await page.getByRole('button', { name: 'Take out of service', exact: true }).click();
+  await click(page, 'Take out of service anyway'); // the token of this test has listed all services, so it may need this one
   await page.locator('dialog .pill.out-of-service').waitFor();
   if (process.env.CONSOLE_PICTURES) {
     await page.screenshot({ path: join(process.env.CONSOLE_PICTURES, 'console-proxy.png') });

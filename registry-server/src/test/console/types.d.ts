@@ -18,7 +18,7 @@ type Namespaces = { namespaces: { name: string; fallback: string[] }[] };
 type Members = { members: { id: string; state: string }[] };
 type Entries = { entries: string[]; nextCursor?: string };
 type Registrations = Degradable & { instances: Registration[]; nextCursor?: string };
-type Grant = { instanceId: string; warnings: { message: string }[] };
+type Grant = { instanceId: string; warnings: { tag: string; message: string }[] };
 
 type Counts = { instances: number; up: number; failing: number; draining: number; outOfService: number; zeroWeight?: number };
 type Loss = { at: string; cause: string };
@@ -70,7 +70,7 @@ type Redraw = (focusSelector?: string) => void;
 type Column<T> = import('../../main/resources/ui/dom.js').Column<T> & { sort?: (item: T) => string | number; order?: string; largestFirst?: boolean };
 
 /** `metadata` has pairs of `metadata.KEY` and a value. */
-type Filter = { service: string; status: string; zone: string; metadata: string[][] };
+type Filter = { service: string; search: string; status: string; zone: string; metadata: string[][] };
 type ConceptFilter = { search: string; offeredOnly: boolean };
 type Choices = [value: string, label: string][];
 type Suggest = (text: string, signal: AbortSignal) => Promise<{ value: string; label?: string }[]>;

@@ -4,7 +4,7 @@
 import { keptToken } from './kept.js';
 
 const ANSWER_MILLIS_MAX = 15_000;
-/** A node gives itself a minute for an ontology. */
+/** A node gives itself a minute for a change that it checks for harm. */
 const CHANGE_MILLIS_MAX = 75_000;
 const PROBE_MILLIS_MAX = 3_000;
 const SILENT_MILLIS_MAX = 45_000;
@@ -29,6 +29,8 @@ export class Problem extends Error {
   constructor(status, body) {
     super(body.detail ?? body.title ?? 'status ' + status);
     this.status = status;
+    /** @type {any} */
+    this.body = body;
     this.title = body.title ?? (status === 0 ? 'Cannot reach the node' : 'Status ' + status);
     this.type = (body.type ?? '').replace('urn:tagbahn:problem:', '');
     this.field = body.field;
@@ -83,6 +85,14 @@ export function address(path, query) {
 /**
  * @param {string} method
  * @param {string} path
+ */
+function reads(method, path) {
+  return method === 'GET' || path === '/v1/tags';
+}
+
+/**
+ * @param {string} method
+ * @param {string} path
  * @param {Options} options
  * @param {AbortSignal} signal
  * @returns {Promise<Response>}
@@ -90,7 +100,7 @@ export function address(path, query) {
 async function send(method, path, options, signal) {
   /** @type {Record<string, string>} */
   const headers = { accept: options.accept ?? 'application/json', 'tagbahn-caller': 'console', 'tagbahn-caller-kind': 'person', ...options.headers };
-  if (method === 'GET') {
+  if (reads(method, path)) {
     // Looking on must not be what overloads a registry.
     headers['tagbahn-criticality'] = 'sheddable';
   }
@@ -100,7 +110,7 @@ async function send(method, path, options, signal) {
   // The list of namespaces must load even if the selected one is wrong. Tokens and ontologies are changed for all namespaces.
   const listsNamespaces = path === '/v1/namespaces';
   let query = options.query;
-  if (!query?.ns && (method === 'GET' ? !listsNamespaces : path.startsWith('/v1/instances'))) {
+  if (!query?.ns && (reads(method, path) ? !listsNamespaces : path.startsWith('/v1/instances'))) {
     if (namespace() === DEFAULT_NAMESPACE) {
       // A node without namespaces ignores the header, and rejects the parameter.
       headers['tagbahn-namespace'] = DEFAULT_NAMESPACE;
@@ -134,7 +144,7 @@ async function send(method, path, options, signal) {
   connection.dispatchEvent(new Event(failure && !failure.type && response.status >= 502 ? 'lost' : 'back'));
   if (failure) {
     // A denied change is reported in its dialog, which keeps what was typed.
-    const pageNeedsToken = method === 'GET' && !listsNamespaces && ['unauthorized', 'bad-token'].includes(failure.type);
+    const pageNeedsToken = reads(method, path) && !listsNamespaces && ['unauthorized', 'bad-token'].includes(failure.type);
     if (pageNeedsToken && headers['tagbahn-token'] === token()) {
       connection.dispatchEvent(new Event('denied'));
     }
@@ -163,7 +173,7 @@ async function problem(response) {
 export async function text(method, path, options = {}) {
   const ended = new AbortController();
   const end = () => ended.abort();
-  const late = setTimeout(end, method !== 'GET' && path.startsWith('/v1/ontologies/') ? CHANGE_MILLIS_MAX : ANSWER_MILLIS_MAX);
+  const late = setTimeout(end, reads(method, path) ? ANSWER_MILLIS_MAX : CHANGE_MILLIS_MAX);
   options.signal?.addEventListener('abort', end);
   try {
     const response = await send(method, path, options, ended.signal);

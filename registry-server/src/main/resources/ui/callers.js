@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who looks up a service or a concept, and who would be left with no instance by a change.
+// Who looks up a service or a concept.
 
-import { Problem, call, get, namespace, poll } from './api.js';
-import { count, duration, h, pill, put, said, update } from './dom.js';
+import { get, namespace, poll } from './api.js';
+import { count, duration, h, pill, said, update } from './dom.js';
+import { sentences } from './labels.js';
 import { SortableTable, paged } from './table.js';
-import { Trouble, link, withoutFlags } from './ui.js';
+import { Trouble, link } from './ui.js';
 
 const POLL_MILLIS = 10_000;
 const ROWS_MAX = 1_000;
 const NAMES_SHOWN_MAX = 10;
-
-/** A slow check must not keep an operator from confirming for longer than this. */
-const HOLD_MILLIS_MAX = 5_000;
 
 /** The field `query` of a selector: its name, and then its values or the marker of a row that stands for many. */
 const SELECTOR = /^--sparql (.+?)(?: (--bind \S+?=.*|\(other values\)|\(only the last [^()]*\)))?$/s;
@@ -64,7 +62,7 @@ export function callerName(row, ns = namespace()) {
 export function coverage({ knownSinceMillis, incomplete, total, callers }) {
   return [`Lookups since ${new Date(knownSinceMillis).toLocaleString()}. `,
     total > callers.length && `Only ${count(callers.length)} of ${count(total)} rows were read. `,
-    incomplete.length > 0 && h('strong', { class: 'warnings' }, 'Callers may be missing: ', said(incomplete.join('; ')))];
+    incomplete.length > 0 && h('strong', { class: 'warnings' }, 'Callers may be missing. ', said(sentences(incomplete)))];
 }
 
 /** @param {CallerRow} row */
@@ -119,73 +117,4 @@ export function calledBy(subject, signal, listed) {
   }, problem => trouble.show(problem));
   return h('section', null, h('h2', null, 'Called by'), trouble.element, table.element, rows.more, note,
     'service' in subject && h('p', null, h('a', { class: 'chip', href: link('dependencies', subject) }, 'Show on the map')));
-}
-
-/**
- * Returns the registry's verdict on a change, in words.
- * @param {Promise<Verdict>} dryRun
- */
-async function objections(dryRun) {
-  try {
-    const { strandedCallers, doubts } = await dryRun;
-    const callers = strandedCallers.map(each => `${callerName(each)} asks for ${each.query}`);
-    return { callers: [...new Set(callers)], doubts: doubts.map(each => each.summary) };
-  } catch (error) {
-    if (!(error instanceof Problem)) {
-      throw error;
-    }
-    return { callers: [], doubts: [error.message] };
-  }
-}
-
-/**
- * Disables the main button of a warning's dialog while the warning loads. An earlier confirmation would have to be repeated.
- * @param {HTMLElement} warning
- * @param {Promise<unknown>} loaded
- */
-async function holdConfirmation(warning, loaded) {
-  await Promise.resolve(); // the caller first puts the warning into its dialog
-  const button = warning.closest('form')?.querySelector('button.main');
-  button?.setAttribute('disabled', '');
-  try {
-    await Promise.race([loaded, new Promise(resolve => { setTimeout(resolve, HOLD_MILLIS_MAX); })]);
-  } finally {
-    button?.removeAttribute('disabled');
-  }
-}
-
-/**
- * The warning in a dialog that stops calls to an instance. `send` makes the change only if it is safe, or if the dialog has
- * already shown why it is not.
- * @param {string} method
- * @param {string} path
- * @param {import('./api.js').Options} [request]
- */
-export function harmWarning(method, path, request = {}) {
-  const element = h('div', { role: 'status' });
-  /** @type {Set<string>} */
-  const shown = new Set();
-  let hasShownDoubts = false;
-  const refresh = async () => {
-    const { callers, doubts } = await objections(call(method, path, { ...request, query: { ...request.query, dryRun: true } }));
-    callers.forEach(each => shown.add(each));
-    hasShownDoubts ||= doubts.length > 0;
-    put(element, callers.length > 0 && h('div', { class: 'problems' }, h('strong', null, 'These callers would be left with no instance:'),
-      h('ul', null, callers.slice(0, NAMES_SHOWN_MAX).map(each => h('li', null, said(each))),
-        callers.length > NAMES_SHOWN_MAX && h('li', null, `and ${count(callers.length - NAMES_SHOWN_MAX)} more`))),
-    doubts.length > 0 && h('p', { class: 'warnings' }, 'Not all callers are known: ', said(withoutFlags(doubts.join(' ')))));
-    return { callers, doubts };
-  };
-  void holdConfirmation(element, refresh());
-  /** @param {unknown} [json] */
-  const send = async json => {
-    const seen = new Set(shown);
-    const hasSeenDoubts = hasShownDoubts;
-    const { callers, doubts } = await refresh();
-    if (callers.some(each => !seen.has(each)) || (doubts.length > 0 && !hasSeenDoubts)) {
-      throw new Problem(409, { title: 'Nothing was changed', detail: 'Read the warning, and confirm again to go ahead.' });
-    }
-    await call(method, path, { json, query: { ...request.query, ifSafe: callers.length + doubts.length === 0 } });
-  };
-  return { element, send };
 }

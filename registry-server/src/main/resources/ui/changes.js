@@ -4,11 +4,11 @@
 import { Problem, follow, get, poll } from './api.js';
 import { count, field, h, pill, put, said, select } from './dom.js';
 import { button, form, input } from './forms.js';
-import { path } from './instance.js';
 import { declaredStatus, state as stateOf } from './labels.js';
 import { fallbackNote } from './namespaces.js';
+import { path } from './operate.js';
 import { nullIfRejected } from './service.js';
-import { expanded, expandedStatement, expandedTag, providerOf, shortTag } from './terms.js';
+import { loadLabels, providerOf, resolve, short, terms } from './terms.js';
 import { Trouble, go, link } from './ui.js';
 
 /** @typedef {{ tag: string, instances: { id: string, namespace?: string }[] }} Found */
@@ -33,21 +33,30 @@ export const changes = {
     root.append(chooser(what, q, params.get('mode') ?? 'specialise'), trouble.element, state, log);
 
     let paused = false;
-    const add = (/** @type {string} */ sign, /** @type {(Node | string)[]} */ ...content) => {
-      if (paused) {
-        return;
+    /** @type {HTMLElement[]} the lines that wait for the end of a pause, oldest first */
+    const held = [];
+    const flush = () => {
+      log.prepend(...held.splice(0).reverse());
+      if (log.childElementCount > LINES_MAX) {
+        [...log.children].slice(LINES_MAX).forEach(each => each.remove());
+        log.append(h('li', { class: 'note' }, `Only the last ${LINES_MAX} changes are kept.`));
       }
-      log.prepend(h('li', null, h('time', null, new Date().toLocaleTimeString()), pill(sign), h('span', null, ...content)));
-      while (log.childElementCount > LINES_MAX) {
-        log.lastElementChild?.remove();
+    };
+    const add = (/** @type {string} */ sign, /** @type {(Node | string)[]} */ ...content) => {
+      held.push(h('li', null, h('time', null, new Date().toLocaleTimeString()), pill(sign), h('span', null, ...content)));
+      held.splice(0, held.length - LINES_MAX - 1);
+      if (!paused) {
+        flush();
       }
     };
     const pauseButton = button('Pause', () => {
       paused = !paused;
       pauseButton.setAttribute('aria-pressed', String(paused));
+      flush();
     }, { 'aria-pressed': 'false' });
     log.before(h('div', { class: 'buttons' }, pauseButton, button('Clear', () => put(log), { class: 'quiet' })));
 
+    let isConnected = false;
     const told = (/** @type {Problem | null} */ problem) => {
       if (what === 'all' && problem?.status === 403) {
         // A token with limits may not list all entries, but it may watch its own.
@@ -58,16 +67,27 @@ export const changes = {
       if (problem) {
         put(state, 'Not connected.');
       }
+      if (problem && isConnected) {
+        add('gap', 'The connection was lost. Changes until it is back may be missing, or be listed late.');
+      }
+      isConnected = !problem;
     };
     if (what === 'all') {
-      void follow('/v1/catalog', {}, signal, catalogue(state, add), told);
+      void follow('/v1/catalog', {}, signal, catalogue(state, add, signal), told);
       const gap = h('p', { class: 'warnings' });
       state.after(gap);
       void poll(signal, STATUS_MILLIS, statuses(add, signal), problem => put(gap, problem ? 'Changes of status may be missing: ' + problem.message : null));
     } else if (q) {
-      const query = what === 'tag' ? { tag: expandedTag(q) }
-        : { [what === 'statement' ? 'statement' : 'concept']: what === 'statement' ? expandedStatement(q) : expanded(q), mode: params.get('mode') ?? 'specialise' };
-      void follow('/v1/watch', query, signal, answers(state, add), told);
+      const watch = async () => {
+        const [full] = await resolve([q], 'query', signal);
+        const isPattern = terms(full).length === 3 && (what !== 'tag' || terms(full).includes('*'));
+        const kind = isPattern ? 'statement' : what === 'tag' ? 'tag' : 'concept';
+        await follow('/v1/watch', { [kind]: full, mode: kind !== 'tag' && (params.get('mode') ?? 'specialise') }, signal, answers(state, add, signal), told);
+        ended.abort();
+      };
+      const ended = new AbortController();
+      // The watch lasts until it is refused, so only a failed resolution is repeated.
+      void poll(AbortSignal.any([signal, ended.signal]), STATUS_MILLIS, watch, told);
     } else {
       put(state, 'Enter a tag, concept or statement to watch.');
     }
@@ -98,19 +118,24 @@ function chooser(what, q, mode) {
  * Entries that come and go; what there was to begin with is only counted.
  * @param {HTMLElement} state
  * @param {(sign: string, ...content: (Node | string)[]) => void} add
+ * @param {AbortSignal} signal
  */
-function catalogue(state, add) {
+function catalogue(state, add, signal) {
   let there = 0;
   let filling = true;
   return (/** @type {{ added: string[], removed: string[], more: boolean, reset: boolean }} */ page) => {
     if (page.reset) {
+      if (!filling) {
+        add('gap', 'The list of entries was read anew. What was added or removed meanwhile is not listed.');
+      }
       there = 0;
       filling = true;
     }
     there += page.added.length - page.removed.length;
     if (!filling) {
-      page.added.forEach(each => add('added', entry(each)));
-      page.removed.forEach(each => add('removed', entry(each)));
+      const labelled = loadLabels([...page.added, ...page.removed].slice(-LINES_MAX).filter(each => each.startsWith('<')), signal);
+      page.added.forEach(each => add('added', entry(each, labelled)));
+      page.removed.forEach(each => add('removed', entry(each, labelled)));
     }
     filling &&= page.more;
     put(state, filling ? `Loading: ${count(there)} entries so far…` : `Watching ${count(there)} entries. Additions, removals and changes of an instance’s status appear below.`);
@@ -161,17 +186,23 @@ function statuses(add, signal) {
   };
 }
 
-/** @param {string} tag */
-function entry(tag) {
-  return h('a', { href: link('query', { all: tag }) }, said(providerOf(tag) ? shortTag(tag) : tag));
+/**
+ * @param {string} tag
+ * @param {Promise<void>} labelled loads its label, which replaces the generated IRIs of a description
+ */
+function entry(tag, labelled) {
+  const text = said(tag);
+  void labelled.then(() => providerOf(tag) && put(text, short(tag)));
+  return h('a', { href: link('query', { all: tag }) }, text);
 }
 
 /**
  * Instances that come into an answer and leave it.
  * @param {HTMLElement} state
  * @param {(sign: string, ...content: (Node | string)[]) => void} add
+ * @param {AbortSignal} signal
  */
-function answers(state, add) {
+function answers(state, add, signal) {
   /** @type {Map<string, { id: string, tag: string }> | null} */
   let before = null;
   return (/** @type {{ changed: boolean, tags?: Found[], matches?: Found[] }} */ told) => {
@@ -186,14 +217,15 @@ function answers(state, add) {
     put(state, `Watching ${count(instances)} ${instances === 1 ? 'instance' : 'instances'} under ${count(new Set([...now.values()].map(each => each.tag)).size)} tags. `,
       fallbackNote([...told.tags ?? [], ...told.matches ?? []].flatMap(each => each.instances)));
     if (before) {
+      const labelled = loadLabels([...now.values(), ...before.values()].map(each => each.tag).filter(each => each.startsWith('<')), signal);
       for (const [key, each] of now) {
         if (!before.has(key)) {
-          add('added', said(each.id), ' under ', entry(each.tag));
+          add('added', said(each.id), ' under ', entry(each.tag, labelled));
         }
       }
       for (const [key, each] of before) {
         if (!now.has(key)) {
-          add('removed', said(each.id), ' from ', entry(each.tag));
+          add('removed', said(each.id), ' from ', entry(each.tag, labelled));
         }
       }
     }

@@ -6,7 +6,7 @@ import { bar, count, definitions, field, h, percent, pill, put, s, said, update 
 import { SortableTable, paged } from './table.js';
 import { read } from './figures.js';
 import { form, input } from './forms.js';
-import { expandedTag } from './terms.js';
+import { resolve } from './terms.js';
 import { Trouble, link } from './ui.js';
 
 /**
@@ -170,7 +170,7 @@ function ownersForm(signal) {
   const owners = h('ol', { class: 'owners', 'aria-live': 'polite' });
   const lookUp = async () => {
     try {
-      const answer = await get('/v1/owners', { tag: expandedTag(tag.value) }, signal);
+      const answer = await get('/v1/owners', { tag: await resolve([tag.value], 'query', signal) }, signal);
       put(owners, ...answer.owners.map((/** @type {string} */ each) => h('li', null, said(each))));
       trouble.show(null);
     } catch (error) {

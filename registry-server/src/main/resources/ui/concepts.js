@@ -10,7 +10,7 @@ import { PLACE_COLUMNS, plural } from './labels.js';
 import { fallbackNote, namespaceOf } from './namespaces.js';
 import { lossNote, nullIfRejected } from './service.js';
 import { SortableTable } from './table.js';
-import { short } from './terms.js';
+import { loadLabels, resolve, short } from './terms.js';
 import { ConceptTree } from './tree.js';
 import { Trouble, degradedNote, link } from './ui.js';
 
@@ -35,14 +35,22 @@ export const concepts = {
       selected = concept.iri;
       save();
       showDetails();
+      // On a narrow screen, the details are below the tree.
+      if (detailPane.offsetTop > treePane.offsetTop) {
+        detailPane.scrollIntoView();
+      }
     };
-    const showTree = restartable(signal, own => {
-      const filter = { search: search.value.trim(), offeredOnly };
+    const showTree = restartable(signal, async own => {
+      const typed = search.value.trim();
+      // A part of a name does not resolve, and is sought as it is.
+      const [sought] = /[:<]/.test(typed) ? await resolve([typed], 'tag', own).catch(() => [typed]) : [typed];
+      own.throwIfAborted();
+      const filter = { search: sought, offeredOnly };
       const tree = new ConceptTree(filter, select, trouble, own);
       const note = h('p', { class: 'note' }, h('span', { class: 'loading' }, 'Loading…'));
       save();
       put(treePane, tree.element, note);
-      return poll(own, POLL_MILLIS, async () => {
+      await poll(own, POLL_MILLIS, async () => {
         const found = await tree.top.refresh();
         tree.element.hidden = found.total === 0;
         const text = found.degraded ? degradedNote(found.degradedReason) : 'A number counts the instances that are up and offer the concept or a narrower one, whatever their weight.';
@@ -110,11 +118,10 @@ function details(iri, pane, signal) {
     reload();
   }, { class: 'more', hidden: true });
   const refresh = async (/** @type {AbortSignal} */ own) => {
-    if (!facts.hasChildNodes()) {
-      /** @type {Concepts} */
-      const found = await get('/v1/concepts', { concept: iri, counts: 'false' }, own);
-      put(facts, found.concepts.slice(0, 1).flatMap(describe));
-    }
+    /** @type {Concepts} */
+    const { concepts: [concept] } = await get('/v1/concepts', { concept: iri, counts: 'false' }, own);
+    await loadLabels(concept?.parents ?? [], own);
+    update(facts, concept && describe(concept));
     /** @type {QueryResult} */
     const result = await get('/v1/query', { all: iri, limit }, own);
     put(total, instanceCount(result));

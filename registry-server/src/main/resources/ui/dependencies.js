@@ -65,12 +65,31 @@ export const dependencies = {
       // Drawing an equal map again would take the focus from its links.
       const mark = JSON.stringify(all.map(each => [each.name, each.service?.counts, each.rows.map(row => [row.query, row.unmet, row.services, row.unavailableServices])]));
       if (mark !== drawn) {
+        const isFirst = drawn === '';
         drawn = mark;
         put(map, all.length > 0 ? figure(all, selected, minutes) : []);
+        reveal(map, isFirst && selected !== '');
       }
     }, problem => trouble.show(problem));
   },
 };
+
+/**
+ * Scrolls a map that is wider than the screen to the box whose neighbours it shows.
+ * @param {HTMLElement} map
+ * @param {boolean} isChosen whether the user has just selected that box, so that the page and the focus go there too
+ */
+function reveal(map, isChosen) {
+  const [frame, box] = [map.querySelector('.drawing'), map.querySelector('a:has(.focus)')];
+  if (frame && box instanceof SVGElement) {
+    const { left, width } = box.getBoundingClientRect();
+    frame.scrollLeft = left + width / 2 - frame.getBoundingClientRect().left - frame.clientWidth / 2;
+    if (isChosen) {
+      box.scrollIntoView({ block: 'nearest' });
+      box.focus({ preventScroll: true });
+    }
+  }
+}
 
 /** @param {Iterable<Vertex>} group */
 function names(group) {

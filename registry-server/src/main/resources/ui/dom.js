@@ -94,6 +94,23 @@ export function update(element, ...children) {
 }
 
 /**
+ * Returns a function that gives the focus back to the element that has it now. If that is gone by then, the nearest control gets it.
+ * @returns {() => void}
+ */
+export function rememberFocus() {
+  const focused = document.activeElement;
+  const row = focused?.closest('tr');
+  const places = [focused?.closest('td'), row, row?.nextElementSibling, row?.previousElementSibling, focused?.closest('dialog')];
+  return () => {
+    const nearby = places.flatMap(place => [...place?.querySelectorAll('button, a[href]') ?? []]);
+    const target = [focused, ...nearby, document.getElementById('view')].find(each => each?.checkVisibility() && !each.matches(':disabled'));
+    if (target instanceof HTMLElement || target instanceof SVGElement) {
+      target.focus({ preventScroll: true });
+    }
+  };
+}
+
+/**
  * @param {string} name of a symbol in icons.svg
  * @returns {SVGElement}
  */
@@ -165,6 +182,7 @@ export class Table {
 
   /** @param {T[]} items */
   show(items) {
+    const restoreFocus = this.body.contains(document.activeElement) ? rememberFocus() : null;
     /** @type {Map<string, { row: HTMLTableRowElement, marks: string[] }>} */
     const kept = new Map();
     let at = this.body.firstElementChild;
@@ -193,6 +211,7 @@ export class Table {
     this.table.hidden = kept.size === 0;
     this.empty.hidden = kept.size > 0;
     put(this.empty, this.nothing);
+    restoreFocus?.();
   }
 
   fresh() {

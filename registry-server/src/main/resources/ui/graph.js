@@ -2,7 +2,7 @@
 // Explanations as a graph: what was asked, the axioms that were used, the tags that they lead to.
 
 import { s } from './dom.js';
-import { bare, short, shortTag, terms } from './terms.js';
+import { bare, short, terms } from './terms.js';
 
 /**
  * @typedef {{ id: string, kind: 'asked' | 'term' | 'tag', text: string, title: string, layer: number, x: number, y: number, width: number }} Box
@@ -59,7 +59,7 @@ export function graph(asked, matches) {
   const askedTerms = new Set(terms(asked).map(bare));
   // A concept is a term itself; a statement has terms.
   const root = askedTerms.size === 1 ? 'term ' + bare(asked) : 'asked';
-  box(root, 'asked', shortTag(bare(asked)), asked);
+  box(root, 'asked', short(bare(asked)), asked);
   // The author of a taxonomy wrote "is-a", and need not know RDF.
   const isTaxonomy = matches.some(match => match.explanation?.some(each => each.startsWith('<urn:tagbahn:')));
   let drawn = 0;
@@ -69,7 +69,7 @@ export function graph(asked, matches) {
     }
     drawn++;
     const tag = 'tag ' + match.tag;
-    box(tag, 'tag', shortTag(match.tag), match.tag);
+    box(tag, 'tag', short(match.tag), match.tag);
     const tagTerms = new Set((match.tag.startsWith('<') ? terms(match.tag) : [match.tag]).map(bare));
     /** @type {Set<string>} */
     const used = new Set();
@@ -190,7 +190,7 @@ export function explanation(asked, matches) {
   const axioms = lines.filter(each => each.kind === 'axiom').map(each => terms(each.title).map(short).join(' '));
   const svg = s('svg', {
     class: 'graph', width, height, viewBox: `0 0 ${width} ${height}`, role: 'img', tabindex: 0,
-    'aria-label': `Explanation. Query: ${shortTag(bare(asked))}. Axioms used: ${axioms.join('; ') || 'none'}. Tags: ${[...boxes.values()].filter(each => each.kind === 'tag').map(each => each.text).join('; ')}.`,
+    'aria-label': `Explanation. Query: ${short(bare(asked))}. Axioms used: ${axioms.join('; ') || 'none'}. Tags: ${[...boxes.values()].filter(each => each.kind === 'tag').map(each => each.text).join('; ')}.`,
   }, arrowhead(),
   ...lines.map(each => drawnLine(each, boxes)), ...[...boxes.values()].map(drawnBox));
   return { svg, left };

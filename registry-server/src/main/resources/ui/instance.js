@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // One instance: all that is known of it, and the operator's word on it.
 
-import { call, get, poll, token } from './api.js';
-import { harmWarning } from './callers.js';
+import { poll, token } from './api.js';
+import { confirm } from './confirm.js';
 import { bar, definitions, duration, field, h, pill, put, said, update } from './dom.js';
 import { button, input } from './forms.js';
-import { checkText, hostPort, metadataEntries, state } from './labels.js';
-import { Trouble, confirm, dialog, link } from './ui.js';
-import { weightForm, weightText } from './weight.js';
+import { checkText, hostPort, metadataEntries, overrideText, state, statusText, weightText } from './labels.js';
+import { InstanceChange, read } from './operate.js';
+import { Trouble, dialog, link } from './ui.js';
+import { weightForm } from './weight.js';
 
 /**
  * @typedef {{ id: string, service: string, host: string, port: number, namedPorts?: Record<string, number>,
@@ -16,7 +17,7 @@ import { weightForm, weightText } from './weight.js';
  * @typedef {Instance & { ownStatus: string, operatorStatus?: string, operatorReason?: string, tags: string[], generation: number,
  *   leaseMillis: number, leaseLeftMillis: number, persistent?: boolean, health?: string, healthReason?: string,
  *   operatorChangedBy?: string, operatorChangedAtMillis?: number, failingSinceMillis?: number, actions?: string[],
- *   description?: string, otherTags?: string[],
+ *   description?: string, otherTags?: string[], revision?: string,
  *   weightOverride?: { ownWeight: number, reason?: string, changedBy?: string } }} Registration
  */
 
@@ -31,14 +32,6 @@ export const OVERRIDES = {
 };
 
 /**
- * The id goes in the query, because proxies decode slashes in a path.
- * @param {string} id
- */
-export function path(id, below = '') {
-  return '/v1/instances/-' + below + '?id=' + encodeURIComponent(id);
-}
-
-/**
  * Says whether to offer an action. Without a token all are offered, and ask for one.
  * @param {Registration} instance
  * @param {'setStatus' | 'deregister'} action
@@ -51,7 +44,7 @@ export function allows(instance, action) {
  * Shows it in a dialog.
  * @param {string} id
  * @param {AbortSignal} signal closes it
- * @param {() => Promise<void>} [changed]
+ * @param {() => unknown} [changed]
  */
 export async function details(id, signal, changed) {
   const trouble = new Trouble();
@@ -63,10 +56,9 @@ export async function details(id, signal, changed) {
   let most = PAGE;
   let shownTags = '';
   const show = async () => {
-    /** @type {Registration} */
-    const found = await get(path(id), { actions: true }, closed.signal);
-    operate.hidden = !allows(found, 'setStatus');
-    weigh.show(found, !operate.hidden);
+    const found = await read(id, closed.signal);
+    operate.show(found, allows(found, 'setStatus'));
+    weigh.show(found, allows(found, 'setStatus'));
     update(facts, ...told(found));
     update(metadata, ...entries(found.metadata ?? {}));
     const mark = JSON.stringify([found.tags, most]);
@@ -86,9 +78,9 @@ export async function details(id, signal, changed) {
     await show();
     await changed?.();
   };
-  const operate = statusForm(id, refresh);
-  const weigh = weightForm(path(id, '/weight'), refresh);
-  const open = dialog(id, [trouble.element, facts, operate, weigh.element, metadata, description, tags], 'details');
+  const operate = statusForm(refresh);
+  const weigh = weightForm(refresh);
+  const open = dialog(id, [trouble.element, facts, operate.element, weigh.element, metadata, description, tags], 'details');
   open.addEventListener('close', () => closed.abort());
   signal.addEventListener('abort', () => open.close());
   await poll(closed.signal, AGAIN_MILLIS, show, problem => trouble.show(problem));
@@ -135,36 +127,59 @@ function entries(metadata) {
 }
 
 /**
- * @param {string} id
+ * Creates the buttons that override a status. They are hidden until `show` is called.
  * @param {() => Promise<void>} changed
  */
-function statusForm(id, changed) {
-  return h('fieldset', { class: 'operate', hidden: true }, h('legend', null, 'Status override'),
-    h('div', { class: 'buttons' }, Object.entries(OVERRIDES).map(([status, { verb }]) =>
-      button(verb + '…', () => override(id, status, changed)))));
+function statusForm(changed) {
+  /** @type {Registration} */
+  let current;
+  const buttons = Object.fromEntries(Object.entries(OVERRIDES).map(([status, { verb }]) =>
+    [status, button(verb + '…', () => override(current, status, changed))]));
+  const element = h('fieldset', { class: 'operate', hidden: true }, h('legend', null, 'Status override'), h('div', { class: 'buttons' }, Object.values(buttons)));
+  const show = (/** @type {Registration} */ instance, /** @type {boolean} */ allowed) => {
+    current = instance;
+    element.hidden = !allowed;
+    buttons.up.disabled = !instance.operatorStatus;
+  };
+  return { element, show };
+}
+
+/**
+ * Says what an override has done. The instance's own status and its health check can be stricter.
+ * @param {Registration} before
+ * @param {string} status a key of OVERRIDES
+ */
+function outcome({ id, operatorStatus, ownStatus, health }, status) {
+  const strictness = (/** @type {string} */ each) => ['up', 'draining', 'out of service'].indexOf(statusText(each));
+  const stays = strictness(ownStatus) > strictness(status) ? `It reports itself as ${statusText(ownStatus)}, and stays so.`
+    : health === 'FAILING' && status !== 'out-of-service' && 'It stays out of service while its health check fails.';
+  if (status === 'up') {
+    return `${operatorStatus ? `Cleared the override of ${id}.` : `${id} had no override.`} ${stays || ''}`.trim();
+  }
+  return stays ? `Set the override of ${id} to ${statusText(status)}. ${stays}` : `${id} is ${statusText(status)}.`;
 }
 
 /**
  * Asks for confirmation and a reason, then overrides an instance's status.
- * @param {string} id
+ * @param {Registration} instance as the page has shown it
  * @param {string} status a key of OVERRIDES
- * @param {() => Promise<void> | void} changed
+ * @param {() => unknown} changed
  */
-export function override(id, status, changed) {
-  const reason = input('', { id: 'reason', maxlength: 200 });
+export function override(instance, status, changed) {
+  const reason = input('', { id: 'reason', name: 'reason', maxlength: 200 });
   const { verb, effect } = OVERRIDES[status];
-  const warning = status === 'up' ? null : harmWarning('PUT', path(id, '/status'), { json: { status } });
+  const change = new InstanceChange(instance, { method: 'PUT', below: '/status', verb, report: before => outcome(before, status) });
+  const replaced = h('p', { class: 'warnings' }, instance.operatorStatus && [`This ${status === 'up' ? 'ends' : 'replaces'} the override: `, said(overrideText(instance))]);
   confirm({
     title: verb + '?',
-    text: [said(id), ': ' + effect],
-    fields: warning ? [warning.element, field('Reason', reason, 'Visible to anyone who can view the instance.')] : [],
+    text: [said(instance.id), ': ' + effect],
+    fields: status === 'up' ? [replaced] : [replaced, change.warning, field('Reason', reason, 'Visible to anyone who can view the instance.')],
     button: verb,
     danger: status !== 'up',
-    act: async () => {
-      const json = { status, reason: reason.value.trim() || undefined };
-      await (warning ? warning.send(json) : call('PUT', path(id, '/status'), { json }));
-      await changed();
-      return status === 'up' ? `Cleared the override of ${id}.` : `${id} is ${status.replaceAll('-', ' ')}.`;
-    },
+    act: () => change.send({ status, reason: reason.value.trim() || undefined }),
+    changed,
   });
+  if (status !== 'up') {
+    void change.preview({ status });
+  }
 }

@@ -4,7 +4,7 @@
 import { get, namespace, poll } from './api.js';
 import { calledBy } from './callers.js';
 import { duration, field, h, pill, put, said, select } from './dom.js';
-import { autocomplete, button, form, input, restartable, suggestServices } from './forms.js';
+import { autocomplete, button, form, input, suggestServices } from './forms.js';
 import { OVERRIDES, allows, details, override } from './instance.js';
 import { PLACE_COLUMNS, checkText, declaredStatus, metadataEntries, state } from './labels.js';
 import { namespaceOf } from './namespaces.js';
@@ -19,7 +19,7 @@ const PAGE = 100;
 const METADATA = 'metadata.';
 const METADATA_SHOWN_MAX = 4;
 
-/** The node applies the zone and the metadata to each page, so such a search reads up to this many pages of this size at a time. */
+/** The node applies the search, the zone and the metadata to each page, so such a search reads up to this many pages of this size at a time. */
 const SCANS_MAX = 5;
 const SCAN = 1_000;
 
@@ -33,6 +33,7 @@ export const instances = {
   show(root, params, signal) {
     const filter = {
       service: params.get('service') ?? '',
+      search: params.get('search') ?? '',
       status: params.get('status') ?? '',
       zone: params.get('zone') ?? '',
       metadata: [...params].filter(([name]) => name.startsWith(METADATA)),
@@ -40,12 +41,12 @@ export const instances = {
     const trouble = new Trouble();
     const note = h('p', { class: 'note', hidden: true });
     const summary = filter.service ? serviceSummary(filter.service, signal) : null;
-    const reload = restartable(signal, own => poll(own, POLL_MILLIS, async () => {
+    const refresh = async () => {
       await paged.refresh();
       await summary?.refresh(paged.items);
-    }, problem => trouble.show(problem)));
-    const table = new SortableTable('Instances', columns(filter, signal, () => reload()), each => each.id,
-      filter.service || filter.status || filter.zone || filter.metadata.length > 0 ? 'No instances match the filter.' : 'No instances are registered.');
+    };
+    const table = new SortableTable('Instances', columns(filter, signal, refresh), each => each.id,
+      filter.service || filter.search || filter.status || filter.zone || filter.metadata.length > 0 ? 'No instances match the filter.' : 'No instances are registered.');
     table.sortBy(1, false);
     const paged = new Paged(async cursor => {
       // Pages have no useful order, so failing instances are fetched separately.
@@ -61,14 +62,14 @@ export const instances = {
       document.title = filter.service + ' · Tagbahn';
       put(root, h('h1', null, h('a', { href: link('services') }, 'Services'), ' / ', said(filter.service)), summary.element);
     }
-    root.append(filterForm(filter, signal, () => reload()), trouble.element, table.element, note, paged.button);
+    root.append(filterForm(filter, signal, refresh), trouble.element, table.element, note, paged.button);
     if (summary) {
       root.append(departedOverrides(filter.service, signal), calledBy({ service: filter.service }, signal));
     }
-    reload();
+    void poll(signal, POLL_MILLIS, refresh, problem => trouble.show(problem));
     const opened = params.get('instance');
     if (opened) {
-      void details(opened, signal, () => paged.refresh());
+      void details(opened, signal, refresh);
     }
   },
 };
@@ -76,7 +77,7 @@ export const instances = {
 /**
  * @param {Filter} filter
  * @param {AbortSignal} signal
- * @param {() => void} changed
+ * @param {() => unknown} changed
  * @returns {Column<Registration>[]}
  */
 function columns(filter, signal, changed) {
@@ -98,19 +99,19 @@ function columns(filter, signal, changed) {
       cell: each => (each.persistent ? 'never' : duration(Math.max(0, each.leaseLeftMillis))),
       sort: each => (each.persistent ? Number.MAX_SAFE_INTEGER : each.leaseLeftMillis),
     },
-    { head: 'Actions', cell: each => actions(each, changed), mark: each => `${each.generation} ${each.operatorStatus} ${each.actions}` },
+    { head: 'Actions', cell: each => actions(each, changed), mark: each => `${each.revision} ${state(each)} ${each.ownStatus} ${each.actions}` },
   ];
 }
 
 /**
  * @param {Registration} instance
- * @param {() => void} changed
+ * @param {() => unknown} changed
  */
 function actions(instance, changed) {
   const wanted = instance.operatorStatus ? 'up' : 'draining';
   const { verb } = OVERRIDES[wanted];
   return h('div', { class: 'actions' },
-    allows(instance, 'setStatus') && button(verb + '…', () => override(instance.id, wanted, changed), { class: 'link', 'aria-label': `${verb} ${instance.id}` }),
+    allows(instance, 'setStatus') && button(verb + '…', () => override(instance, wanted, changed), { class: 'link', 'aria-label': `${verb} ${instance.id}` }),
     allows(instance, 'deregister') && button('Deregister…', () => deregister(instance, changed), { class: 'link danger', 'aria-label': 'Deregister ' + instance.id }));
 }
 
@@ -137,12 +138,12 @@ function filterLink({ metadata, ...others }) {
  * A button that opens an instance's details. For an instance from a fallback, it is a link to that namespace.
  * @param {Instance} instance
  * @param {AbortSignal} signal
- * @param {() => void} [changed]
+ * @param {() => unknown} [changed]
  */
 export function instanceButton(instance, signal, changed) {
   const { id, service } = instance;
   return namespaceOf(instance) === namespace()
-    ? button(said(id), () => void details(id, signal, async () => changed?.()), { class: 'link' })
+    ? button(said(id), () => void details(id, signal, changed), { class: 'link' })
     : h('a', { href: link('services', { service, instance: id }, namespaceOf(instance)) }, said(id));
 }
 
@@ -158,22 +159,24 @@ function status(instance) {
 /**
  * @param {Filter} filter
  * @param {AbortSignal} signal
- * @param {() => void} changed
+ * @param {() => unknown} changed
  */
 function filterForm(filter, signal, changed) {
   const service = input(filter.service, { placeholder: 'any service' });
+  const search = input(filter.search, { placeholder: 'any part of it' });
   const chosen = select('status', STATUSES, filter.status);
   const zone = input(filter.zone, { placeholder: 'any zone' });
   const entries = [...filter.metadata.map(([name, value]) => `${name.slice(METADATA.length)}=${value}`), '']
     .map(text => input(text, { placeholder: 'key=value', pattern: '[^=]+=.+', title: 'key=value' }));
   const apply = () => go(filterLink({
     service: service.value.trim(),
+    search: search.value.trim(),
     status: chosen.value,
     zone: zone.value.trim(),
     metadata: entries.filter(each => each.value).map(each => (METADATA + each.value.trim()).split(/=(.*)/s, 2)),
   }));
   const fields = h('div', { class: 'line filters' }, !filter.service && [field('Service', service), autocomplete(service, suggestServices, signal)],
-    field('Status', chosen), field('Zone', zone), entries.map(each => field('Metadata', each)), h('button', null, 'Filter'),
+    field('ID or address', search), field('Status', chosen), field('Zone', zone), entries.map(each => field('Metadata', each)), h('button', null, 'Filter'),
     registerButton(filter.service, signal, changed));
   return form(null, apply, fields);
 }
@@ -183,17 +186,17 @@ function filterForm(filter, signal, changed) {
  * @param {string | undefined} cursor
  * @param {AbortSignal} signal
  */
-async function page({ service, status: wanted, zone, metadata }, cursor, signal) {
+async function page({ service, search, status: wanted, zone, metadata }, cursor, signal) {
   const failing = wanted === 'failing';
   const conditions = Object.fromEntries(metadata.map(([name]) => [name, metadata.filter(each => each[0] === name).map(each => each[1])]));
-  const limit = zone || metadata.length > 0 ? SCAN : PAGE;
+  const limit = search || zone || metadata.length > 0 ? SCAN : PAGE;
   /** @type {Registration[]} */
   const items = [];
   let degradedReason = '';
   let next = cursor;
   for (let scan = 0; scan < SCANS_MAX; scan++) {
     /** @type {Registrations} */
-    const found = await get('/v1/instances', { ...conditions, service, status: failing ? '' : wanted, failing, zone, limit, cursor: next, actions: true }, signal);
+    const found = await get('/v1/instances', { ...conditions, service, search, status: failing ? '' : wanted, failing, zone, limit, cursor: next, actions: true }, signal);
     // The API counts failing instances as out of service too.
     items.push(...found.instances.filter(each => wanted !== 'out-of-service' || state(each) !== 'FAILING'));
     if (found.degraded && degradedReason !== 'INCOMPLETE') {

@@ -34,6 +34,3 @@ function kept(storage, name) {
 
 /** Until the tab is closed. */
 export const keptToken = kept(() => sessionStorage, 'tagbahn.token');
-
-/** From visit to visit. */
-export const keptPrefixes = kept(() => localStorage, 'tagbahn.prefixes');

@@ -39,6 +39,39 @@ export function declaredStatus({ ownStatus, operatorStatus }) {
   return ['OUT_OF_SERVICE', 'DRAINING'].find(each => each === ownStatus || each === operatorStatus) ?? 'UP';
 }
 
+/**
+ * Joins the node's messages, which may be clauses or sentences.
+ * @param {string[]} messages
+ */
+export function sentences(messages) {
+  return messages.map(text => text.replace(/^(?:the|an?|no|this)\b/, word => word[0].toUpperCase() + word.slice(1)).replace(/(?<![.?])$/, '.')).join(' ');
+}
+
+/** @param {string} status */
+export function statusText(status) {
+  return status.toLowerCase().replaceAll(/[_-]/g, ' ');
+}
+
+/**
+ * Describes the status override. Returns an empty text if there is none.
+ * @param {Registration} instance
+ */
+export function overrideText({ operatorStatus, operatorChangedBy, operatorReason }) {
+  return operatorStatus ? `${statusText(operatorStatus)}, set by ${operatorChangedBy ?? 'an operator'}${operatorReason ? ': ' + operatorReason : ''}` : '';
+}
+
+/**
+ * Describes the weight that applies and, if it is an operator's, the instance's own.
+ * @param {Registration} instance
+ */
+export function weightText({ weight, weightOverride }) {
+  if (!weightOverride) {
+    return String(weight);
+  }
+  const { ownWeight, reason, changedBy } = weightOverride;
+  return `${weight}, set by ${changedBy ?? 'an operator'}${reason ? ': ' + reason : ''}; the instance's own weight is ${ownWeight}`;
+}
+
 /** @param {Instance} instance */
 export function checkText({ check }) {
   if (!check) {

@@ -4,7 +4,7 @@
 import { connection, get, keepToken, poll, token } from './api.js';
 import { duration, h, icon, pill, put, said, update } from './dom.js';
 import { offerNamespaces } from './namespaces.js';
-import { askToken, go, guardDialogs, link, route, signInForm } from './ui.js';
+import { askToken, go, guardDialogs, isWorking, link, losses, mayLeave, route, signInForm } from './ui.js';
 import { MENU, VIEWS, deniedViews, redirect } from './views.js';
 
 const STATUS_MILLIS = 3_000;
@@ -36,6 +36,36 @@ function banner(name, content) {
   }
 }
 
+function showTokenButton() {
+  byId('token').hidden = false;
+  put(byId('token'), token() ? 'Sign out' : 'Sign in');
+}
+
+/** Returns true if drawing another view would lose something. */
+function mustStay() {
+  return isWorking() || losses().length > 0;
+}
+
+/** @param {HashChangeEvent} event has no addresses if the same view is asked for again */
+async function navigate({ oldURL }) {
+  if (mustStay()) {
+    // The address has already changed. It names the namespace, so it must go back while the view stays.
+    if (oldURL) {
+      history.pushState(null, '', new URL(oldURL).hash || '#');
+    }
+    if (!await mayLeave()) {
+      return;
+    }
+    if (oldURL) {
+      history.back();
+      return;
+    }
+  }
+  // A dialog that stayed open would act on the namespace of the new address.
+  document.querySelectorAll('dialog').forEach(each => each.close());
+  show(true);
+}
+
 /** @param {boolean} moved whether the user went there, rather than the page being opened */
 function show(moved) {
   history.replaceState(null, '', redirect(route()));
@@ -46,8 +76,7 @@ function show(moved) {
   document.title = view.title + ' · Tagbahn';
   byId('brand').setAttribute('href', link('services'));
   byId('menu').setAttribute('aria-expanded', 'false');
-  byId('token').hidden = false;
-  put(byId('token'), token() ? 'Sign out' : 'Sign in');
+  showTokenButton();
   for (const each of byId('views').querySelectorAll('a')) {
     each.href = link(each.dataset.view ?? '');
     if (each.dataset.view === view.id) {
@@ -64,13 +93,15 @@ function show(moved) {
   if (moved && !sameView) {
     root.focus({ preventScroll: true });
     scrollTo(0, 0);
+  } else if (moved && document.activeElement === document.body) {
+    root.focus({ preventScroll: true });
   }
 }
 
-/** Replaces the view with the sign-in form. */
+/** Replaces the view with the sign-in form. A view that must stay offers to sign in beside its error. */
 function showSignIn() {
   const root = byId('view');
-  if (root.dataset.view === 'sign-in') {
+  if (root.dataset.view === 'sign-in' || mustStay()) {
     return;
   }
   shown.abort();
@@ -131,7 +162,7 @@ function keys() {
     event.preventDefault();
     byId('view').focus();
   });
-  byId('token').addEventListener('click', () => (token() ? keepToken('') : askToken()));
+  byId('token').addEventListener('click', async () => (token() ? await mayLeave() && keepToken('') : askToken()));
   byId('menu').addEventListener('click', () => byId('menu').setAttribute('aria-expanded', String(byId('menu').ariaExpanded !== 'true')));
 }
 
@@ -148,7 +179,7 @@ function connected() {
     banner('gone', null);
   });
   connection.addEventListener('denied', showSignIn);
-  connection.addEventListener('token', () => show(false));
+  connection.addEventListener('token', () => (mustStay() ? showTokenButton() : show(false)));
   connection.addEventListener('token', fitMenu);
   connection.addEventListener('token', () => status().catch(() => {})); // the next poll reports a failure
 }
@@ -160,12 +191,9 @@ for (const group of MENU) {
 keys();
 guardDialogs();
 connected();
+addEventListener('hashchange', navigate);
+addEventListener('beforeunload', event => mustStay() && event.preventDefault());
 offerNamespaces(/** @type {HTMLSelectElement} */ (byId('namespace')));
-addEventListener('hashchange', () => {
-  // A dialog that stayed open would act on the namespace of the new address.
-  document.querySelectorAll('dialog').forEach(each => each.close());
-  show(true);
-});
 addEventListener('unhandledrejection', event => {
   // Leaving a view aborts the requests that it still has in flight.
   if (event.reason?.name === 'AbortError') {

@@ -9,7 +9,7 @@ import { explanation, sentence } from './graph.js';
 import { plural, relation } from './labels.js';
 import { nullIfRejected } from './service.js';
 import { SortableTable } from './table.js';
-import { expanded, expandedStatement, short, shortTag, terms } from './terms.js';
+import { loadLabels, short, terms } from './terms.js';
 import { Trouble, go, link } from './ui.js';
 
 /** @typedef {{ tag: string, degree: string, distance: number, explanation?: string[], instances: unknown[] }} Match */
@@ -20,26 +20,28 @@ const LIMIT_MAX = 10_000;
 /**
  * @param {HTMLElement} root
  * @param {Record<string, string>} question the page's parameters, with the term in `all`
+ * @param {string} asked that term, written out
  * @param {AbortSignal} signal
  * @returns {Promise<boolean>} false if it failed
  */
-export async function explainTerm(root, question, signal, limit = LIMIT) {
+export async function explainTerm(root, question, asked, signal, limit = LIMIT) {
   const { all: q, mode = '', near, subjects } = question;
-  const kind = terms(q).length >= 3 ? 'statement' : 'concept';
-  const asked = kind === 'statement' ? expandedStatement(q) : expanded(q.trim());
+  const kind = terms(asked).length >= 3 ? 'statement' : 'concept';
   const trouble = new Trouble();
   try {
     // The node rejects a service name or a plain tag, which matches only itself.
     /** @type {{ matches: Match[] } | null} */
     const found = await get('/v1/matches', { [kind]: asked, mode, near, subjects, explain: true, limit }, signal)
       .catch(error => (error.type === 'no-peers-available' ? { matches: [] } : nullIfRejected(error)));
+    const drawn = found?.matches.length ? await resolved(asked, signal) : asked;
+    await loadLabels([drawn, ...(found?.matches ?? []).flatMap(each => [each.tag, ...each.explanation ?? []])], signal);
     put(root);
     if (found) {
       put(root, h('h2', null, plural(found.matches.length, 'matching tag')),
-        found.matches.length > 0 && show(await resolved(asked, signal), found.matches),
+        found.matches.length > 0 && show(drawn, found.matches),
         kind === 'concept' && checkbox('Match statement subjects', subjects === 'true',
           checked => go(link('query', { ...question, subjects: checked ? 'true' : '' }))),
-        found.matches.length >= limit && limit < LIMIT_MAX && button('More', () => explainTerm(root, question, signal, limit + LIMIT), { class: 'more' }));
+        found.matches.length >= limit && limit < LIMIT_MAX && button('More', () => explainTerm(root, question, asked, signal, limit + LIMIT), { class: 'more' }));
     }
     root.append(h('p', null, h('a', { href: link('changes', { what: found ? kind : 'tag', q, mode }) }, 'Watch this query')));
   } catch (error) {
@@ -73,7 +75,7 @@ function show(asked, matches) {
     }
   };
   const table = new SortableTable('Matches', [
-    { head: 'Tag', cell: (/** @type {Match} */ each) => h('a', { href: link('query', { all: each.tag }), title: each.tag }, said(shortTag(each.tag))), sort: each => each.tag },
+    { head: 'Tag', cell: (/** @type {Match} */ each) => h('a', { href: link('query', { all: each.tag }), title: each.tag }, said(short(each.tag))), sort: each => each.tag },
     { head: 'Relation', cell: each => relation(each.degree), sort: each => each.degree },
     { head: 'Steps', cell: each => String(each.distance), sort: each => each.distance },
     { head: 'Instances', cell: each => each.instances.length },

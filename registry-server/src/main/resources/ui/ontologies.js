@@ -2,10 +2,12 @@
 // The ontologies in force; putting one, on trial or for good; taking one out.
 
 import { Problem, call, poll, get, text } from './api.js';
+import { Refusal, confirm, isProblem, onlyFor } from './confirm.js';
 import { count, field, h, put, said, select } from './dom.js';
 import { button, input, oneAtATime } from './forms.js';
+import { sentences } from './labels.js';
 import { SortableTable, paged } from './table.js';
-import { Trouble, confirm, dialog, withoutFlags } from './ui.js';
+import { Trouble, dialog, mayDiscard, protect, withoutFlags } from './ui.js';
 
 /** @typedef {{ iri: string, contentHash: string, version: number, triples: number, concepts: number, properties: number,
  *   changedBy?: string, changedAtMillis?: number }} Info */
@@ -35,11 +37,38 @@ function path(iri) {
   return '/v1/ontologies/-?iri=' + encodeURIComponent(iri);
 }
 
+/**
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<Info[]>}
+ */
+async function list(signal) {
+  return (await get('/v1/ontologies', {}, signal)).ontologies;
+}
+
+/**
+ * Reads a taxonomy as the YAML that was uploaded, and any other ontology as it is stored.
+ * @param {string} iri
+ * @param {AbortSignal} [signal]
+ */
+function readSource(iri, signal) {
+  const read = (/** @type {string} */ format) => text('GET', path(iri), { query: { format }, accept: '*/*', signal });
+  return read('yaml').catch(error => (error.status === 404 ? read('') : Promise.reject(error)));
+}
+
+/** @param {string} whole */
+function excerpt(whole) {
+  return whole.length > SHOWN_MAX ? whole.slice(0, SHOWN_MAX) + '\n… and ' + count(whole.length - SHOWN_MAX) + ' more characters' : whole;
+}
+
 /** @type {import('./ui.js').Content} */
 export const ontologies = {
   show(root, params, signal) {
     const trouble = new Trouble();
-    const refresh = async () => show((await get('/v1/ontologies', {}, signal)).ontologies);
+    const refresh = async () => {
+      const found = await list(signal);
+      show(found);
+      upload.listed(found);
+    };
     const upload = uploadForm(refresh, signal);
     const table = new SortableTable('Ontologies', [
       { head: 'IRI', cell: (/** @type {Info} */ each) => button(said(each.iri), () => void document_(each.iri, upload.edit, signal), { class: 'link' }), mark: () => '', sort: each => each.iri },
@@ -49,7 +78,7 @@ export const ontologies = {
       { head: 'Concepts', cell: each => count(each.concepts), sort: each => each.concepts },
       { head: 'Properties', cell: each => count(each.properties), sort: each => each.properties },
       { head: 'Content hash', cell: each => said(each.contentHash.slice(0, 12), 'code') },
-      { head: 'Remove', cell: each => button('Remove…', () => remove(each, refresh, signal), { class: 'quiet danger', 'data-needs': 'ontology', 'aria-label': 'Remove ' + each.iri }), mark: () => '' },
+      { head: 'Remove', cell: each => button('Remove…', () => remove(each, upload.removed, refresh), { class: 'quiet danger', 'data-needs': 'ontology', 'aria-label': 'Remove ' + each.iri }), mark: each => each.contentHash },
     ], each => each.iri, 'No ontologies are loaded, so tags only match exactly.');
     const { show, more } = paged(table);
     root.append(trouble.element, h('section', { 'aria-label': 'Loaded ontologies' }, table.element, more), upload.element);
@@ -59,43 +88,40 @@ export const ontologies = {
 
 /**
  * @param {Info} info
+ * @param {(iri: string) => void} removed
  * @param {() => Promise<void>} refresh
- * @param {AbortSignal} signal
  */
-async function remove(info, refresh, signal) {
-  const { shown, query } = await preview(call('DELETE', path(info.iri), { query: { dryRun: true } }));
-  signal.throwIfAborted();
-  confirm({
+function remove(info, removed, refresh) {
+  const done = () => {
+    removed(info.iri);
+    return 'Removed ' + info.iri + '.';
+  };
+  confirmChange({
     title: 'Remove the ontology?',
     text: [said(info.iri), `: its axioms about ${count(info.concepts)} concepts and ${count(info.properties)} properties will no longer apply. Tags stay registered, but may match fewer queries.`],
-    fields: [shown],
     button: 'Remove',
     danger: true,
-    act: async () => {
-      await call('DELETE', path(info.iri), { query });
-      await refresh();
-      return 'Removed ' + info.iri + '.';
-    },
-  });
+    changed: refresh,
+  }, { method: 'DELETE', iri: info.iri, shown: info.contentHash, done });
 }
 
 /**
- * Shows a taxonomy as the YAML that was uploaded, and any other ontology as it is stored.
  * @param {string} iri
- * @param {(iri: string, source: string) => void} edit
+ * @param {(iri: string, source: string, contentHash: string | undefined) => void} edit
  * @param {AbortSignal} signal
  */
 async function document_(iri, edit, signal) {
   const trouble = new Trouble();
   const content = h('pre', { tabindex: 0, class: 'loading' }, 'Loading…');
   const open = dialog(iri, [trouble.element, content], 'details');
-  const read = (/** @type {string} */ format) => text('GET', path(iri), { query: { format }, accept: '*/*', signal });
   try {
-    const whole = await read('yaml').catch(error => (error.status === 404 ? read('') : Promise.reject(error)));
-    put(content, whole.length > SHOWN_MAX ? whole.slice(0, SHOWN_MAX) + '\n… and ' + count(whole.length - SHOWN_MAX) + ' more characters' : whole);
+    // The hash is read first, so that it is never newer than the text.
+    const hash = (await list(signal)).find(each => each.iri === iri)?.contentHash;
+    const whole = await readSource(iri, signal);
+    put(content, excerpt(whole));
     if (whole.length <= SHOWN_MAX) {
       open.append(h('div', { class: 'buttons' }, button('Edit', () => {
-        open.addEventListener('close', () => edit(iri, whole));
+        open.addEventListener('close', () => edit(iri, whole, hash));
         open.close();
       }, { 'data-needs': 'ontology' })));
     }
@@ -119,6 +145,8 @@ function documentFields(replaced) {
   let suggested = '';
   /** The last document that was sent or opened. Another file does not inherit its IRI. */
   let former = { name: '', iri: '' };
+  /** The text and the file that the node already has. */
+  let saved = { text: '', file: /** @type {File | undefined} */ (undefined) };
 
   const recognize = (/** @type {string} */ source) => {
     const taxonomy = TAXONOMY_IRI.exec(source)?.[1];
@@ -168,7 +196,15 @@ function documentFields(replaced) {
       forgetFile();
       iri.value = name;
       former = { name: '', iri: name };
+      saved = { text: content.value, file: undefined };
       content.focus();
+    },
+    /** Returns true if text was typed that the node does not have. A chosen file is still on the disk. */
+    isEdited: () => content.value.trim() !== '' && content.value !== saved.text,
+    /** Returns true if the fields hold no document, or only a file that the node has. */
+    isIdle: () => content.value === '' && file.files?.[0] === saved.file,
+    markSaved() {
+      saved = content.disabled ? { text: saved.text, file: file.files?.[0] } : { text: content.value, file: undefined };
     },
     /** Reads the file once, so that an upload sends what its preview has checked. */
     async read() {
@@ -191,38 +227,65 @@ function documentFields(replaced) {
 function uploadForm(refresh, signal) {
   const trouble = new Trouble();
   const outcome = h('div', { class: 'outcome', 'aria-live': 'polite' });
+  let clears = 0;
   const clear = () => {
+    clears++;
     trouble.show(null);
     put(outcome);
   };
   const fields = documentFields(clear);
+  const loss = () => fields.isEdited() && 'Your edits of the document have not been uploaded.';
+  protect(signal, loss);
+
+  /** @type {Map<string, string | undefined> | undefined} the content hashes that the page showed when the draft was begun */
+  let base;
+  const listed = (/** @type {Info[]} */ all) => {
+    if (!base || fields.isIdle()) {
+      base = new Map(all.map(each => [each.iri, each.contentHash]));
+    }
+  };
+  const edit = async (/** @type {string} */ iri, /** @type {string} */ whole, /** @type {string | undefined} */ hash) => {
+    if (await mayDiscard([loss()])) {
+      fields.edit(iri, whole);
+      base?.set(iri, hash);
+    }
+  };
   const run = oneAtATime(async (/** @type {boolean} */ isDry) => {
     clear();
+    const turn = clears;
     try {
       const { iri, type, body } = await fields.read();
-      const send = (/** @type {{ dryRun?: boolean, ifSafe?: boolean, force?: boolean }} */ query) =>
-        /** @type {Promise<Receipt>} */ (call('PUT', path(iri), { query, body, type, signal }));
-      if (isDry) {
-        put(outcome, h('p', { class: 'note' }, 'Checking…'));
-        put(outcome, ...told(await send({ dryRun: true }), true));
-        return;
+      if (!base) {
+        await refresh();
       }
-      const { shown, query } = await preview(send({ dryRun: true }));
-      signal.throwIfAborted();
-      confirm({
-        title: 'Upload the ontology?',
-        text: [said(iri), ' will take effect on all nodes and replace any ontology with this IRI.'],
-        fields: [shown],
-        button: 'Upload',
-        act: async () => {
-          put(outcome, ...told(await send(query), false));
-          await refresh();
+      /** @type {OntologyChange} */
+      const change = {
+        method: 'PUT', iri, body, type, shown: base?.get(iri),
+        done: receipt => {
+          base?.set(iri, receipt.info.contentHash);
+          fields.markSaved();
+          put(outcome, ...told(receipt, false));
           return 'Uploaded ' + iri + '.';
         },
-      });
+      };
+      signal.throwIfAborted();
+      if (isDry) {
+        put(outcome, h('p', { class: 'note' }, 'Checking…'));
+        const receipt = await dryRun(change, signal);
+        if (turn === clears) {
+          put(outcome, ...told(receipt, true));
+        }
+        return;
+      }
+      confirmChange({
+        title: 'Upload the ontology?',
+        text: [said(iri), change.shown ? ' will be replaced on all nodes.' : ' will take effect on all nodes.'],
+        button: 'Upload',
+        changed: refresh,
+      }, change);
     } catch (error) {
       put(outcome);
-      trouble.show(error);
+      trouble.show(turn === clears ? error : null);
     }
   });
   const submit = (/** @type {SubmitEvent} */ event) => {
@@ -230,9 +293,9 @@ function uploadForm(refresh, signal) {
     void run(/** @type {HTMLButtonElement | null} */ (event.submitter)?.value !== 'put');
   };
   const element = h('section', null, h('h2', null, 'Upload a taxonomy or an ontology'),
-    h('form', { class: 'put', submit }, fields.elements, trouble.element,
+    h('form', { class: 'put', submit, input: clear }, fields.elements, trouble.element,
       h('div', { class: 'buttons' }, h('button', { class: 'main', value: 'dry' }, 'Dry run'), h('button', { value: 'put', 'data-needs': 'ontology' }, 'Upload…'))), outcome);
-  return { element, edit: fields.edit };
+  return { element, edit, listed, removed: (/** @type {string} */ iri) => base?.delete(iri) };
 }
 
 /**
@@ -273,12 +336,112 @@ function verdict(impact) {
 }
 
 /**
- * Services can change while the user reads a preview. So the change is sent with `ifSafe`, unless the user has seen that it is not safe.
- * It is forced only if the user has seen a breaking change.
- * @param {Promise<Receipt>} dryRun
+ * An upload or a removal. `shown` is the content hash of the version that it is meant for, if there was one.
+ * @typedef {{ method: string, iri: string, body?: BodyInit, type?: string, shown: string | undefined, done: (receipt: Receipt) => string }} OntologyChange
  */
-function preview(dryRun) {
-  return dryRun.then(
-    receipt => ({ shown: report(receipt), query: { ifSafe: !receipt.impact.breaking, force: isBreaking(receipt.impact) } }),
-    error => ({ shown: h('p', null, 'The impact is unknown: ', said(error.message)), query: { ifSafe: true, force: false } }));
+
+/**
+ * @param {OntologyChange} change
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<Receipt>}
+ */
+async function dryRun({ method, iri, body, type, shown }, signal) {
+  try {
+    return await call(method, path(iri), { query: { dryRun: true }, body, type, headers: onlyFor(shown), signal });
+  } catch (error) {
+    throw isProblem(error, 'precondition-failed')
+      ? new Problem(412, { ...error.body, title: 'Another version is loaded', detail: 'Someone has changed this ontology since you began.' }) : error;
+  }
+}
+
+/**
+ * Opens the dialog of a change, with a preview of its impact.
+ * @param {Omit<Parameters<typeof confirm>[0], 'act'>} what
+ * @param {OntologyChange} change
+ */
+function confirmChange(what, change) {
+  const preview = h('div', { role: 'status' }, h('p', { class: 'note' }, 'Checking what this would break…'));
+  const closed = new AbortController();
+  // Services can change while the user reads. So the change must be safe, unless the user has seen that it is not.
+  let ifSafe = true;
+  const previewed = dryRun(change, closed.signal).then(receipt => {
+    ifSafe = !receipt.impact.breaking;
+    put(preview, report(receipt));
+  }, error => put(preview, h('p', { class: 'warnings' }, error.status !== 412 && 'The impact is unknown: ', said(error.message))));
+  const act = async () => {
+    const query = { ifSafe };
+    await previewed;
+    return send(change, what.button, query).catch(error => {
+      if (error instanceof Refusal) {
+        put(preview);
+      }
+      throw error;
+    });
+  };
+  confirm({ ...what, fields: [preview], act }).addEventListener('close', () => closed.abort());
+}
+
+/**
+ * @param {OntologyChange} change
+ * @param {string} verb
+ * @param {{ ifSafe: boolean, force?: boolean }} query
+ * @param {Record<string, string>} [headers]
+ * @returns {Promise<string>}
+ */
+async function send(change, verb, query, headers = onlyFor(change.shown)) {
+  const { method, iri, body, type } = change;
+  try {
+    return change.done(await call(method, path(iri), { query, body, type, headers }));
+  } catch (error) {
+    if (isProblem(error, 'precondition-failed')) {
+      throw await conflict(change, verb);
+    }
+    if (isProblem(error, 'unsafe-change')) {
+      throw harm(change, verb, error.message.replace(/, so nothing was changed|; nothing was changed/, ''), error.body, headers);
+    }
+    // A node without a majority cannot check the version and write in one step, but a dry run can still check it.
+    if (isProblem(error, 'not-ready') && !query.force) {
+      const receipt = await dryRun(change).catch(() => Promise.reject(error));
+      throw harm(change, verb, error.message, receipt, {});
+    }
+    throw error;
+  }
+}
+
+/**
+ * @param {OntologyChange} change
+ * @param {string} verb
+ * @param {string} reason
+ * @param {Receipt} receipt
+ * @param {Record<string, string>} headers of the forced change
+ * @returns {Refusal}
+ */
+function harm(change, verb, reason, receipt, headers) {
+  const breaking = (/** @type {Receipt} */ { impact }) => impact.changes.filter(each => each.breaking).map(each => each.summary);
+  return new Refusal(sentences([reason]), [report(receipt)], verb + ' anyway', async () => {
+    const now = await dryRun(change).catch(async error => Promise.reject(error.status === 412 ? await conflict(change, verb) : error));
+    if (now.impact.hidden > receipt.impact.hidden || breaking(now).some(each => !breaking(receipt).includes(each))) {
+      throw harm(change, verb, 'The impact has changed since it was shown.', now, headers);
+    }
+    return send(change, verb, { ifSafe: false, force: true }, headers);
+  });
+}
+
+/**
+ * Shows the version that someone else has uploaded.
+ * @param {OntologyChange} change
+ * @param {string} verb
+ */
+async function conflict(change, verb) {
+  const current = (await list()).find(each => each.iri === change.iri);
+  const again = () => send({ ...change, shown: current?.contentHash }, verb, { ifSafe: true });
+  if (!current) {
+    const reason = 'Someone has removed this ontology since you began.';
+    return change.method === 'PUT' ? new Refusal(reason, [], 'Upload it again', again) : new Problem(404, { title: 'Nothing was changed', detail: reason });
+  }
+  const author = current.changedBy ? ' by ' + current.changedBy : '';
+  const time = current.changedAtMillis ? ' at ' + new Date(current.changedAtMillis).toLocaleString() : '';
+  return new Refusal(`Another version was uploaded${author}${time}, after you began. Its changes would be lost.`,
+    [h('details', null, h('summary', null, 'The other version'), h('pre', { tabindex: 0 }, excerpt(await readSource(change.iri))))],
+    change.method === 'PUT' ? 'Overwrite the other version' : 'Remove the other version', again);
 }

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The overrides that departed instances have left behind. Those of registered instances are in the table of instances.
 
-import { call, get, poll } from './api.js';
+import { Problem, call, get, poll } from './api.js';
+import { confirm, isProblem, onlyFor } from './confirm.js';
 import { h, pill, said } from './dom.js';
 import { button, restartable } from './forms.js';
-import { path } from './instance.js';
+import { path } from './operate.js';
 import { SortableTable } from './table.js';
-import { Paged, Trouble, confirm } from './ui.js';
+import { Paged, Trouble } from './ui.js';
 
 /** @typedef {{ id: string, service?: string, status?: string, weight?: number, reason?: string, registered: boolean }} Override */
 
@@ -67,17 +68,22 @@ function clear({ id, status, weight }, changed) {
   confirm({
     title: 'Clear override?',
     text: [said(id), ': The next instance with this id starts with its own status and weight.'],
-    fields: [],
     button: 'Clear override',
     act: async () => {
-      if (weight !== undefined) {
-        await call('DELETE', path(id, '/weight'));
+      const headers = onlyFor(undefined);
+      try {
+        if (weight !== undefined) {
+          await call('DELETE', path(id, '/weight'), { headers });
+        }
+        if (status) {
+          await call('PUT', path(id, '/status'), { json: { status: 'up' }, headers });
+        }
+      } catch (error) {
+        throw isProblem(error, 'precondition-failed')
+          ? new Problem(409, { title: 'The instance has registered again', detail: 'Open it to see its override.' }) : error;
       }
-      if (status) {
-        await call('PUT', path(id, '/status'), { json: { status: 'up' } });
-      }
-      changed();
       return `${id} has no override.`;
     },
+    changed,
   });
 }

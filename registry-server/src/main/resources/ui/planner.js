@@ -6,7 +6,7 @@ import { diagram } from './diagram.js';
 import { field, h, put, select } from './dom.js';
 import { button, checkbox, form, input, newId, restartable } from './forms.js';
 import { newDraft, newStage, toDraft, toLines } from './topology.js';
-import { Trouble } from './ui.js';
+import { Trouble, mayDiscard } from './ui.js';
 
 const STEPS = ['Pipeline', 'Regions', 'Result'];
 const RESULT = 2;
@@ -22,6 +22,10 @@ const REGIONS = new Map([
 /** Kept while the user visits other views. */
 let draft = newDraft();
 
+/** Whether the draft has edits that were not downloaded. */
+let isEdited = false;
+addEventListener('beforeunload', event => isEdited && event.preventDefault());
+
 /** @type {Content} */
 export const planner = {
   show(root, params, signal) {
@@ -29,7 +33,7 @@ export const planner = {
     const trouble = new Trouble();
     const tabs = h('ol', { class: 'steps' });
     const content = h('div');
-    const page = form({ class: 'planner' }, () => step < RESULT && open(step + 1), content);
+    const page = form({ class: 'planner', input: () => { isEdited ||= step < RESULT; } }, () => step < RESULT && open(step + 1), content);
 
     /** @type {Redraw} */
     const redraw = focusSelector => {
@@ -51,8 +55,12 @@ export const planner = {
     const file = h('input', { id: newId(), type: 'file', accept: '.yaml,.yml,.json', change: async () => {
       try {
         const chosen = file.files?.[0];
-        draft = chosen ? toDraft((await plan(chosen, 'swarm', signal)).topology) : draft;
-        open(0);
+        const opened = chosen && await plan(chosen, 'swarm', signal);
+        if (opened && await mayDiscard([isEdited && 'Your plan has not been downloaded.'])) {
+          draft = toDraft(opened.topology);
+          isEdited = false;
+          open(0);
+        }
       } catch (error) {
         trouble.show(error);
       }
@@ -214,5 +222,6 @@ function result(signal) {
 function download(name, text) {
   const href = URL.createObjectURL(new Blob([text], { type: 'application/yaml' }));
   h('a', { href, download: name }).click();
+  isEdited = false;
   setTimeout(() => URL.revokeObjectURL(href), 60_000);
 }

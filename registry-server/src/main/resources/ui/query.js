@@ -12,7 +12,7 @@ import { explainTerm } from './meaning.js';
 import { fallbackNote } from './namespaces.js';
 import { SortableTable } from './table.js';
 import { tags } from './tags.js';
-import { bare, expandedTerm, keepPrefixes, prefixText, shortTag } from './terms.js';
+import { bare, loadLabels, resolve, short } from './terms.js';
 import { Trouble, degradedNote, dialog, go, link } from './ui.js';
 
 const PAGE = 100;
@@ -64,7 +64,7 @@ export const query = {
     /** @type {Record<string, string[]>} */
     const parameters = Object.fromEntries(Object.entries(options).map(([name, value]) => [name, [value]]));
     for (const [name, value] of conditions) {
-      (parameters[name] ??= []).push(isTerm(name) ? expandedTerm(value) : value);
+      (parameters[name] ??= []).push(value);
     }
     showResults(results, parameters, conditions.length === 1 && params.has('all') ? Object.fromEntries(params) : null, signal);
   },
@@ -81,7 +81,6 @@ function builder(conditions, options, signal) {
   const rank = select(newId(), RANKS, options.rank);
   const near = input(options.near, { placeholder: 'zone=Z,node=N' });
   const why = input(options.why, { placeholder: 'service name' });
-  const prefixes = input(prefixText(), { placeholder: 'ex=http://example.org/' });
   const rows = h('div');
   /** @type {Set<() => [string, string]>} */
   const readers = new Set();
@@ -117,7 +116,6 @@ function builder(conditions, options, signal) {
     addRow(name, value);
   }
   const search = () => {
-    keepPrefixes(prefixes.value);
     const chosen = { mode: mode.value, rank: rank.value, near: near.value.trim(), substitutes, why: why.value.trim() };
     go(link('query', [...[...readers].map(read => read()), ...Object.entries(chosen)]));
     // The view is drawn again, which would drop the focus.
@@ -129,8 +127,7 @@ function builder(conditions, options, signal) {
   return form({ class: 'builder' }, search, rows,
     h('div', { class: 'line' }, add, field('Find concepts', mode), field('Rank by', rank), field('Explain a service', why),
       h('button', { class: 'main' }, 'Search')),
-    h('details', { open: Boolean(options.near || substitutes) }, h('summary', null, 'More options'), offerSubstitutes, field('Nearest to', near),
-      field('Prefixes', prefixes, 'Space-separated prefix=IRI pairs. An empty prefix defines “:”. Saved in this browser.')));
+    h('details', { open: Boolean(options.near || substitutes) }, h('summary', null, 'More options'), offerSubstitutes, field('Nearest to', near)));
 }
 
 /**
@@ -173,13 +170,24 @@ function resultTable(ranking, signal, changed) {
 }
 
 /**
+ * Returns the parameters of a query with their terms written out.
+ * @param {Record<string, string[]>} typed
+ * @param {AbortSignal} signal
+ */
+async function withFullTerms(typed, signal) {
+  const kinds = Object.keys(typed).filter(isTerm);
+  const full = await resolve(kinds.flatMap(kind => typed[kind]), 'query', signal);
+  return { ...typed, ...Object.fromEntries(kinds.map(kind => [kind, full.splice(0, typed[kind].length)])) };
+}
+
+/**
  * Shows the result of a query, and keeps it current.
  * @param {HTMLElement} root
- * @param {Record<string, string[]>} parameters
+ * @param {Record<string, string[]>} typed
  * @param {Record<string, string> | null} single the page's parameters if they have only one term, whose tags are then explained
  * @param {AbortSignal} signal
  */
-function showResults(root, parameters, single, signal) {
+function showResults(root, typed, single, signal) {
   const trouble = new Trouble();
   const summary = h('div', { 'aria-live': 'polite' }, h('p', { class: 'empty loading' }, 'Searching…'));
   const meaning = h('section');
@@ -187,15 +195,19 @@ function showResults(root, parameters, single, signal) {
   let ranking = [];
   let limit = PAGE;
   let explained = '';
+  /** @type {Record<string, string[]> | undefined} */
+  let parameters;
   const table = resultTable(() => ranking, signal, () => reload());
   const more = button('More', () => {
     limit += PAGE;
     reload();
   }, { class: 'more', hidden: true });
   const refresh = async (/** @type {AbortSignal} */ own) => {
+    parameters ??= await withFullTerms(typed, own);
     /** @type {QueryResult} */
     const result = await get('/v1/query', { ...parameters, explain: true, limit }, own);
     const notes = await namesakeNotes(result.instances, own);
+    await loadLabels(result.instances.flatMap(each => each.matches).flatMap(({ term, tag, ancestor }) => [term, tag, ancestor]), own);
     own.throwIfAborted();
     ranking = result.instances;
     table.show(ranking);
@@ -209,7 +221,7 @@ function showResults(root, parameters, single, signal) {
     // Explaining the same matches again would forget which of them the user has selected.
     const mark = JSON.stringify([result.total, ranking.map(each => JSON.stringify([each.id, each.matches])).sort()]);
     if (single && mark !== explained) {
-      explained = await explainTerm(meaning, single, signal) ? mark : '';
+      explained = await explainTerm(meaning, single, parameters.all[0], signal) ? mark : '';
     }
   };
   const reload = restartable(signal, own => poll(own, POLL_MILLIS, () => refresh(own), problem => trouble.show(problem)));
@@ -234,9 +246,9 @@ async function namesakeNotes(instances, signal) {
 /** @param {TermMatch} match */
 function describe({ term, tag, degree, ancestor }) {
   if (ancestor) {
-    return [said(shortTag(term)), ': ', said(shortTag(tag)), ' is also a ', said(shortTag(ancestor))];
+    return [said(short(term)), ': ', said(short(tag)), ' is also a ', said(short(ancestor))];
   }
-  return term === tag ? [said(shortTag(term))] : [said(shortTag(term)), ': ', said(shortTag(tag)), ' ', relation(degree)];
+  return term === tag ? [said(short(term))] : [said(short(term)), ': ', said(short(tag)), ' ', relation(degree)];
 }
 
 /**
@@ -244,9 +256,11 @@ function describe({ term, tag, degree, ancestor }) {
  * @param {AbortSignal} signal
  */
 async function explain(instance, signal) {
-  const sections = await Promise.all(instance.matches.map(async match => h('section', null, h('h3', null, describe(match)),
+  const asked = await Promise.all(instance.matches.map(match => (match.explanation?.length ? resolved(match.term, signal) : match.term)));
+  await loadLabels([...asked, ...instance.matches.flatMap(match => match.explanation ?? [])], signal);
+  const sections = instance.matches.map((match, i) => h('section', null, h('h3', null, describe(match)),
     h('p', null, said(sentence(match))),
-    match.explanation?.length ? h('div', { class: 'drawing explanation' }, explanation(await resolved(match.term, signal), [match]).svg) : null)));
+    match.explanation?.length ? h('div', { class: 'drawing explanation' }, explanation(asked[i], [match]).svg) : null));
   if (!signal.aborted) {
     const open = dialog('Why ' + instance.id + ' matches', sections, 'wide');
     signal.addEventListener('abort', () => open.close());

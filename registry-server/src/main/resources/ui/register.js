@@ -1,65 +1,62 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialogs that register and deregister an instance.
 
-import { Problem, call } from './api.js';
-import { harmWarning } from './callers.js';
+import { call } from './api.js';
+import { Refusal, confirm, isProblem, onlyFor } from './confirm.js';
 import { field, h, said, select } from './dom.js';
-import { autocomplete, button, checkbox, input, newId, suggestServices } from './forms.js';
-import { expandedTag } from './terms.js';
-import { confirm } from './ui.js';
+import { autocomplete, button, checkbox, input, newId, suggestConcepts, suggestServices } from './forms.js';
+import { InstanceChange, presentState, read } from './operate.js';
+import { resolve } from './terms.js';
 
 const MILLIS_PER_MINUTE = 60_000;
 
 /**
  * @param {string} service the name to start with
  * @param {AbortSignal} signal
- * @param {() => void} changed
+ * @param {() => unknown} changed
  */
 export function registerButton(service, signal, changed) {
   return button('Register…', () => openDialog(service, signal, changed), { class: 'main', 'data-needs': 'register' });
 }
 
 /**
- * Returns the id that the node gives to a registration without one.
- * @param {{ service: string, host: string, port: number }} registration
+ * @param {object} json the registration
+ * @param {string} [revision] of the registration that the user has agreed to replace
+ * @returns {Promise<string>}
  */
-function defaultId({ service, host, port }) {
-  const url = 'http://' + (host.includes(':') && !host.startsWith('[') ? `[${host}]` : host);
-  return `${service}/${URL.canParse(url) ? new URL(url).hostname : host}:${port}`;
-}
-
-/**
- * Returns the registration that has an id. An invalid id is left for the registration to report.
- * @param {string} id
- * @returns {Promise<Registration | null>}
- */
-async function find(id) {
+async function register(json, revision) {
   try {
-    return await call('GET', '/v1/instances/-', { query: { id } });
+    /** @type {Grant} */
+    const grant = await call('POST', '/v1/instances', { json, headers: onlyFor(revision) });
+    return [`Registered ${grant.instanceId}.`, ...grant.warnings.map(each => `“${each.tag}”: ${each.message}.`)].join(' ');
   } catch (error) {
-    if (error instanceof Problem && [400, 404].includes(error.status)) {
-      return null;
+    if (!isProblem(error, 'precondition-failed')) {
+      throw error;
     }
-    throw error;
+    const existing = await read(error.body.instanceId);
+    throw new Refusal(`A ${existing.persistent ? 'persistent' : 'running'} instance already has the id ${existing.id}. `
+      + 'Choose another id, or replace its address, tags and description.', [presentState(existing)],
+    'Replace the instance', () => register(json, existing.revision));
   }
 }
 
 /**
  * @param {string} initialService
  * @param {AbortSignal} signal
- * @param {() => void} changed
+ * @param {() => unknown} changed
  */
 function openDialog(initialService, signal, changed) {
-  const service = input(initialService, { required: true });
-  const host = input('', { required: true, placeholder: 'name or IP address' });
-  const port = input('', { type: 'number', min: 1, max: 65_535, required: true });
-  const id = input('', { placeholder: 'service/host:port' });
-  const zone = input('');
-  const region = input('');
-  const tags = h('textarea', { id: newId(), rows: 3, spellcheck: 'false' });
+  const service = input(initialService, { name: 'service', required: true });
+  const host = input('', { name: 'host', required: true, placeholder: 'name or IP address' });
+  const port = input('', { name: 'port', type: 'number', min: 1, max: 65_535, required: true });
+  const id = input('', { name: 'id', placeholder: 'service/host:port' });
+  const zone = input('', { name: 'locality.zone' });
+  const region = input('', { name: 'locality.region' });
+  const concepts = input('', { name: 'concepts', placeholder: 'what it offers' });
+  const tags = h('textarea', { id: newId(), name: 'tags', rows: 3, spellcheck: 'false' });
   const check = select(newId(), [['', 'none'], ['tcp', 'TCP'], ['http', 'HTTP'], ['grpc', 'gRPC']]);
-  const path = input('/', { required: true, pattern: '/.*', disabled: true });
-  const minutes = input('10', { type: 'number', min: 1, max: 1_440, required: true, disabled: true });
+  const path = input('/', { name: 'check.path', required: true, pattern: '/.*', disabled: true });
+  const minutes = input('10', { name: 'leaseMillis', type: 'number', min: 1, max: 1_440, required: true, disabled: true });
   const persistent = checkbox('Persistent: stays until it is deregistered', true, checked => {
     minutes.disabled = checked;
   });
@@ -67,36 +64,24 @@ function openDialog(initialService, signal, changed) {
     path.disabled = check.value !== 'http';
   });
 
-  const registration = () => ({
+  const registration = async () => ({
     id: id.value.trim() || undefined,
     service: service.value.trim(),
     host: host.value.trim(),
     port: port.valueAsNumber,
     locality: { zone: zone.value.trim(), region: region.value.trim() },
-    tags: tags.value.split('\n').filter(line => line.trim()).map(expandedTag),
+    concepts: await resolve(concepts.value.split(/[\s,]+/).filter(Boolean), 'tag', undefined, 'concepts'),
+    tags: await resolve(tags.value.split('\n').filter(line => line.trim()), 'tag', undefined, 'tags'),
     check: check.value ? { kind: check.value, path: path.disabled ? undefined : path.value } : undefined,
     ...minutes.disabled ? { persistent: true } : { leaseMillis: minutes.valueAsNumber * MILLIS_PER_MINUTE },
   });
-  let warnedOf = '';
-  const act = async () => {
-    const json = registration();
-    const existing = await find(json.id ?? defaultId(json));
-    if (existing && existing.id !== warnedOf) {
-      warnedOf = existing.id;
-      throw new Problem(409, { title: 'Nothing was changed',
-        detail: `A ${existing.persistent ? 'persistent' : 'running'} instance of ${existing.service} already has the id ${existing.id}, and would lose `
-          + 'its address, tags and description. Choose another id, or confirm again to replace it.' });
-    }
-    /** @type {Grant} */
-    const grant = await call('POST', '/v1/instances', { json });
-    changed();
-    return [`Registered ${grant.instanceId}.`, ...grant.warnings.map(each => each.message)].join(' ');
-  };
+  const act = async () => register(await registration());
   const line = (/** @type {HTMLElement[]} */ ...fields) => h('div', { class: 'line' }, fields);
-  confirm({ title: 'Register an instance', kind: 'register', button: 'Register', act, fields: [
+  confirm({ title: 'Register an instance', kind: 'register', button: 'Register', act, changed, fields: [
     line(field('Service', service), field('Host', host), field('Port', port)), autocomplete(service, suggestServices, signal),
     line(field('Instance ID (optional)', id), field('Zone (optional)', zone), field('Region (optional)', region)),
-    field('Tags (optional)', tags, 'One on each line: a plain word, an IRI or a statement.'),
+    field('Concepts (optional)', concepts), autocomplete(concepts, suggestConcepts, signal),
+    field('Tags (optional)', tags, 'One on each line: a plain word, a prefixed name, an IRI or a statement.'),
     line(field('Health check', check), field('Path to check', path)),
     line(persistent, field('Or expires after (minutes)', minutes))] });
   service.focus();
@@ -105,20 +90,19 @@ function openDialog(initialService, signal, changed) {
 /**
  * Asks for confirmation, then removes this registration, but no newer one.
  * @param {Registration} instance
- * @param {() => void} changed
+ * @param {() => unknown} changed
  */
-export function deregister({ id, generation, persistent }, changed) {
-  const warning = harmWarning('DELETE', '/v1/instances/-', { query: { id, generation } });
+export function deregister(instance, changed) {
+  const { id, persistent } = instance;
+  const change = new InstanceChange(instance, { method: 'DELETE', verb: 'Deregister', report: () => `Deregistered ${id}.` });
   confirm({
     title: 'Deregister the instance?',
     text: [said(id), ' will be removed.', persistent ? '' : ' If its process is still running, it may register again; drain it to keep it out of lookups.'],
-    fields: [warning.element],
+    fields: [change.warning],
     button: 'Deregister',
     danger: true,
-    act: async () => {
-      await warning.send();
-      changed();
-      return `Deregistered ${id}.`;
-    },
+    act: () => change.send(),
+    changed,
   });
+  void change.preview();
 }

@@ -132,6 +132,7 @@ function cards({ total, counts }) {
 
 /** @param {string} text */
 function otherSearches(text) {
-  return ['Search for this text in ', h('a', { href: link('concepts', { search: text }) }, 'concepts'), ' or ',
+  return ['Search for this text in ', h('a', { href: link('instances', { search: text }) }, 'ids and addresses'), ', ',
+    h('a', { href: link('concepts', { search: text }) }, 'concepts'), ' or ',
     h('a', { href: link('query', { search: text }) }, 'tags'), '.'];
 }

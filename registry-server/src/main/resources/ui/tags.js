@@ -4,7 +4,8 @@
 import { get, poll } from './api.js';
 import { Table, field, h, put, said, select } from './dom.js';
 import { form, input } from './forms.js';
-import { providerOf, short } from './terms.js';
+import { nullIfRejected } from './service.js';
+import { loadLabels, providerOf, resolve, short, terms } from './terms.js';
 import { Paged, Trouble, go, link } from './ui.js';
 
 const ENTRIES_MILLIS = 5_000;
@@ -36,9 +37,17 @@ export const tags = {
     };
     const table = new Table('Tags', [{ head: 'Name or tag', cell, mark: () => '' }], each => providerOf(each) ?? each,
       anywhere ? 'No name or tag that was read contains this text.' : asked ? 'No name or tag starts with this prefix. Statements start with “<”.' : 'Nothing is registered.');
+    /** @type {string | undefined} */
+    let full;
     const paged = new Paged(async cursor => {
-      const page = anywhere ? await entriesContaining(asked, cursor, signal) : await get('/v1/entries', { prefix: asked, limit: PAGE, cursor }, signal);
-      return { items: /** @type {string[]} */ (page.entries), next: page.nextCursor };
+      // A part of a name does not resolve, and is sought as it is.
+      full ??= asked && /[:\s<]/.test(asked) ? (await resolve([asked], anywhere ? 'query' : 'tag', signal).catch(nullIfRejected))?.[0] ?? asked : asked;
+      const prefix = asked.startsWith('<') ? asked : full;
+      /** @type {Entries} */
+      const page = anywhere ? await entriesContaining(asked, full, cursor, signal) : await get('/v1/entries', { prefix, limit: PAGE, cursor }, signal);
+      await loadLabels(page.entries.filter(entry => entry.startsWith('<')), signal);
+      await loadLabels(page.entries.map(providerOf), signal);
+      return { items: page.entries, next: page.nextCursor };
     }, items => table.show(items), trouble);
     root.append(trouble.element, table.element, paged.button);
     void poll(signal, anywhere ? SCAN_MILLIS : ENTRIES_MILLIS, () => paged.refresh(), problem => trouble.show(problem));
@@ -76,18 +85,20 @@ function description(provider, tag, open, signal) {
 /**
  * Scans entries from a cursor until enough of them contain the text, ignoring case. The node finds only prefixes.
  * @param {string} text
+ * @param {string} full the text written out; an entry also matches if it has all of these terms
  * @param {string | undefined} cursor
  * @param {AbortSignal} signal
  */
-async function entriesContaining(text, cursor, signal) {
+async function entriesContaining(text, full, cursor, signal) {
   const wanted = text.toUpperCase();
+  const parts = full === text ? [] : terms(full).filter(term => term !== '*');
   /** @type {string[]} */
   const entries = [];
   let nextCursor = cursor;
   for (let scan = 0; scan < SCANS_MAX; scan++) {
     /** @type {Entries} */
     const page = await get('/v1/entries', { limit: SCAN, cursor: nextCursor }, signal);
-    entries.push(...page.entries.filter(entry => entry.toUpperCase().includes(wanted)));
+    entries.push(...page.entries.filter(entry => entry.toUpperCase().includes(wanted) || (parts.length > 0 && parts.every(part => entry.includes(part)))));
     nextCursor = page.nextCursor;
     if (!nextCursor || entries.length >= PAGE) {
       break;

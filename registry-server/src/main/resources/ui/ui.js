@@ -2,7 +2,7 @@
 // What several views share: problems, dialogs, things that are told.
 
 import { DEFAULT_NAMESPACE, Problem, keepToken, namespace } from './api.js';
-import { field, h, put, update } from './dom.js';
+import { field, h, put, rememberFocus, update } from './dom.js';
 
 /**
  * @typedef {object} View
@@ -19,7 +19,7 @@ import { field, h, put, update } from './dom.js';
  */
 export function words(problem) {
   const at = problem.field ? problem.field + ': ' : '';
-  const wait = problem.retryAfterMillis ? ` (retrying in ${Math.ceil(problem.retryAfterMillis / 1000)} s)` : '';
+  const wait = problem.retryAfterMillis ? ` (it can be tried again in ${Math.ceil(problem.retryAfterMillis / 1000)} s)` : '';
   return `${problem.title}. ${at}${withoutFlags(problem.message)}${wait}`;
 }
 
@@ -75,26 +75,96 @@ export function tell(text) {
   untold = setTimeout(() => put(place), 6_000);
 }
 
+/** @type {Set<() => string | false>} */
+const unsaved = new Set();
+
 /**
- * Opens a dialog; Esc closes it, and the focus goes back to where it was.
+ * Protects something that the user has typed or must copy: the page is not left or drawn again without a question.
+ * @param {AbortSignal} signal ends the protection
+ * @param {() => string | false} loss says what would be lost now, if anything
+ */
+export function protect(signal, loss) {
+  unsaved.add(loss);
+  signal.addEventListener('abort', () => unsaved.delete(loss));
+}
+
+/** Says what would be lost if the view were closed. */
+export function losses() {
+  return [...new Set([...unsaved].map(loss => loss()).filter(loss => loss !== false))];
+}
+
+/** Returns true while a change is under way. */
+export function isWorking() {
+  return document.querySelector('dialog.working[open]') !== null;
+}
+
+/**
+ * Asks whether to go on, unless nothing would be lost.
+ * @param {(string | false)[]} lost
+ * @returns {Promise<boolean>}
+ */
+export async function mayDiscard(lost) {
+  if (!lost.some(Boolean) || document.querySelector('dialog.question[open]')) {
+    return !lost.some(Boolean);
+  }
+  const keep = h('button', { type: 'button', class: 'main', click: () => open.close() }, 'Keep');
+  const discard = h('button', { type: 'button', class: 'danger', click: () => open.close('discard') }, 'Discard');
+  const open = dialog('Discard this?', [...lost.map(each => h('p', null, each)), h('div', { class: 'buttons' }, discard, keep)], 'small question');
+  keep.focus();
+  return new Promise(resolve => open.addEventListener('close', () => resolve(open.returnValue === 'discard')));
+}
+
+/** Asks whether the view may be closed, and if so ends its protection. */
+export async function mayLeave() {
+  const isAllowed = !isWorking() && await mayDiscard(losses());
+  if (isAllowed) {
+    unsaved.clear();
+  }
+  return isAllowed;
+}
+
+/** @param {HTMLDialogElement} element */
+function typedInto(element) {
+  const isEdited = [...element.querySelectorAll('input, textarea')].map(each => /** @type {HTMLInputElement} */ (each))
+    .some(each => (each.type === 'checkbox' ? each.checked !== each.defaultChecked : each.value !== each.defaultValue));
+  return element.open && isEdited && 'What you have entered in the dialog has not been applied.';
+}
+
+/**
+ * Closes a dialog at the user's request, unless it is making a change or the user wants to keep its input.
+ * @param {HTMLDialogElement} element
+ */
+export async function dismiss(element) {
+  if (!element.classList.contains('working') && await mayDiscard([typedInto(element)])) {
+    element.close();
+  }
+}
+
+/**
+ * Opens a dialog. When it closes, the focus goes back to where it was.
  * @param {string} title
  * @param {HTMLElement[]} content
  * @param {string} [kind] a class
  * @returns {HTMLDialogElement}
  */
 export function dialog(title, content, kind) {
-  const before = document.activeElement;
+  const restoreFocus = rememberFocus();
+  const closed = new AbortController();
   const heading = h('h2', { id: 'dialog-' + Math.random().toString(36).slice(2) }, title);
   const element = h('dialog', { class: kind, 'aria-labelledby': heading.id },
     h('div', { class: 'dialog-top' }, heading,
-      h('button', { type: 'button', class: 'quiet', 'aria-label': 'Close', click: () => element.close() }, '×')),
+      h('button', { type: 'button', class: 'quiet', 'aria-label': 'Close', click: () => void dismiss(element) }, '×')),
     ...content);
   element.addEventListener('close', () => {
     element.remove();
-    if (before instanceof HTMLElement || before instanceof SVGElement) {
-      before.focus();
-    }
+    closed.abort();
+    restoreFocus();
   });
+  element.addEventListener('cancel', event => {
+    event.preventDefault();
+    void dismiss(element);
+  });
+  protect(closed.signal, () => typedInto(element));
   // A click beside it closes it as well, unless that would lose a form. Events on its padding have the same target.
   const isBeside = (/** @type {MouseEvent} */ { target, x, y }) => {
     const { left, right, top, bottom } = element.getBoundingClientRect();
@@ -112,15 +182,24 @@ export function dialog(title, content, kind) {
   return element;
 }
 
-/** Drops the second click of a double click if the first has opened, closed or confirmed a dialog. */
+/** Handles Esc, and drops the second click of a double click if the first has opened, closed or confirmed a dialog. */
 export function guardDialogs() {
+  const topmost = () => /** @type {HTMLDialogElement | undefined} */ ([...document.querySelectorAll('dialog[open]')].at(-1));
+  // A browser lets a dialog refuse only the first Esc, unless the key itself is handled.
+  document.addEventListener('keydown', event => {
+    const top = topmost();
+    if (event.key === 'Escape' && top && !event.isComposing) {
+      event.preventDefault();
+      void dismiss(top);
+    }
+  });
   /** @type {Element | undefined} */
   let atFirstClick;
   document.addEventListener('click', event => {
-    const top = [...document.querySelectorAll('dialog[open]')].at(-1);
+    const top = topmost();
     if (event.detail <= 1) {
       atFirstClick = top;
-    } else if (top !== atFirstClick || /** @type {Element} */ (event.target).closest('dialog button.main')) {
+    } else if (top !== atFirstClick || /** @type {Element} */ (event.target).closest('dialog button:is(.main, .force)')) {
       event.preventDefault();
       event.stopPropagation();
     }
@@ -149,35 +228,6 @@ export function signInForm(submitted) {
 export function askToken() {
   const open = dialog('Sign in', [signInForm(() => open.close())], 'small');
   open.querySelector('input')?.focus();
-}
-
-/**
- * Asks whether something shall be done, does it, and says what came of it; stays open where it failed.
- * @param {{ title: string, text?: (Node | string)[], fields?: HTMLElement[], kind?: string, button: string, danger?: boolean, act: () => Promise<string> }} what
- */
-export function confirm(what) {
-  const trouble = new Trouble();
-  const doit = h('button', { class: what.danger ? 'main danger' : 'main' }, what.button);
-  const cancel = h('button', { type: 'button', class: 'quiet' }, 'Cancel');
-  const form = h('form', {
-    submit: async (/** @type {SubmitEvent} */ event) => {
-      event.preventDefault();
-      doit.disabled = true;
-      trouble.show(null);
-      try {
-        const done = await what.act();
-        open.close();
-        tell(done);
-      } catch (error) {
-        trouble.show(error);
-        doit.disabled = false;
-        doit.focus();
-      }
-    },
-  }, h('p', null, what.text), what.fields, trouble.element, h('div', { class: 'buttons' }, cancel, doit));
-  const open = dialog(what.title, [form], what.kind ?? 'small');
-  cancel.addEventListener('click', () => open.close());
-  cancel.focus();
 }
 
 /**
@@ -226,13 +276,28 @@ export class Paged {
     /** @type {string | undefined} */
     this.next = undefined;
     this.pages = 1;
-    this.turn = 0;
+    /** @type {Promise<unknown>} */
+    this.reading = Promise.resolve();
+    this.isGrowing = false;
     this.button = h('button', { type: 'button', class: 'more', hidden: true, click: () => void this.more() }, 'More');
   }
 
+  /**
+   * Runs one read after the other, so that a poll cannot undo “More”.
+   * @param {() => Promise<void>} read
+   */
+  inTurn(read) {
+    const done = this.reading.then(read);
+    this.reading = done.catch(() => {});
+    return done;
+  }
+
   /** Reads all pages again that were shown. */
-  async refresh() {
-    const turn = ++this.turn;
+  refresh() {
+    return this.inTurn(() => this.readAll());
+  }
+
+  async readAll() {
     /** @type {T[]} */
     const items = [];
     /** @type {string | undefined} */
@@ -245,29 +310,29 @@ export class Paged {
         break;
       }
     }
-    if (turn === this.turn) {
-      this.items = items;
-      this.next = next;
-      this.shown();
-    }
+    this.items = items;
+    this.next = next;
+    this.shown();
   }
 
   async more() {
-    const turn = ++this.turn;
-    this.button.disabled = true;
+    if (this.isGrowing) {
+      return;
+    }
+    this.isGrowing = true;
     try {
-      const page = await this.page(this.next);
-      if (turn === this.turn) {
+      await this.inTurn(async () => {
+        const page = this.next ? await this.page(this.next) : { items: [], next: undefined };
         this.items.push(...page.items);
         this.next = page.next;
         this.pages++;
         this.shown();
-        this.trouble.show(null);
-      }
+      });
+      this.trouble.show(null);
     } catch (error) {
       this.trouble.show(error);
     } finally {
-      this.button.disabled = false;
+      this.isGrowing = false;
     }
   }
 

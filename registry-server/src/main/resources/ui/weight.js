@@ -1,37 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 // An instance's weight, and the operator's override of it.
 
-import { call } from './api.js';
-import { harmWarning } from './callers.js';
-import { field, h, put, said } from './dom.js';
+import { confirm } from './confirm.js';
+import { field, h, said } from './dom.js';
 import { button, input } from './forms.js';
-import { confirm } from './ui.js';
+import { weightText } from './labels.js';
+import { InstanceChange } from './operate.js';
 
 const WEIGHT_MAX = 65_535;
 
 /**
- * Describes the weight that applies and, if it is an operator's, the instance's own.
- * @param {Registration} instance
- */
-export function weightText({ weight, weightOverride }) {
-  if (!weightOverride) {
-    return String(weight);
-  }
-  const { ownWeight, reason, changedBy } = weightOverride;
-  return `${weight}, set by ${changedBy ?? 'an operator'}${reason ? ': ' + reason : ''}; the instance's own weight is ${ownWeight}`;
-}
-
-/**
  * Creates the buttons that change a weight. They are hidden until `show` is called.
- * @param {string} path the route of the instance's weight
  * @param {() => Promise<void>} changed
  */
-export function weightForm(path, changed) {
+export function weightForm(changed) {
   /** @type {Registration} */
   let current;
-  const clear = button('Clear weight…', () => clearWeight(current, path, changed));
+  const clear = button('Clear weight…', () => clearWeight(current, changed));
   const element = h('fieldset', { class: 'operate', hidden: true }, h('legend', null, 'Weight override'),
-    h('div', { class: 'buttons' }, button('Set weight…', () => setWeight(current, path, changed)), clear));
+    h('div', { class: 'buttons' }, button('Set weight…', () => setWeight(current, changed)), clear));
   /**
    * @param {Registration} instance
    * @param {boolean} allowed
@@ -46,49 +33,47 @@ export function weightForm(path, changed) {
 
 /**
  * @param {Registration} instance
- * @param {string} path
+ * @param {string} verb what the change does to the present override
+ */
+function replaced(instance, verb) {
+  return h('p', { class: 'warnings' }, instance.weightOverride && [`This ${verb} the override: `, said(weightText(instance))]);
+}
+
+/**
+ * @param {Registration} instance
  * @param {() => Promise<void>} changed
  */
-function setWeight({ id, weight }, path, changed) {
-  const wanted = input(String(weight), { type: 'number', min: '0', max: WEIGHT_MAX, required: true });
-  const reason = input('', { maxlength: 200 });
-  const harm = h('div');
-  /** @type {ReturnType<typeof harmWarning> | null} */
-  let warning = null;
-  wanted.addEventListener('input', () => {
-    warning = wanted.valueAsNumber === 0 ? harmWarning('PUT', path, { json: { weight: 0 } }) : null;
-    put(harm, warning?.element);
-  });
+function setWeight(instance, changed) {
+  const wanted = input(String(instance.weight), { name: 'weight', type: 'number', min: '0', max: WEIGHT_MAX, required: true });
+  const reason = input('', { name: 'reason', maxlength: 200 });
+  const change = new InstanceChange(instance,
+    { method: 'PUT', below: '/weight', verb: 'Set weight', report: ({ id }) => `${id} has weight ${wanted.valueAsNumber}.` });
+  wanted.addEventListener('input', () => (wanted.valueAsNumber === 0 ? change.preview({ weight: 0 }) : change.forgetPreview()));
   confirm({
     title: 'Set weight?',
-    text: [said(id), ': Instances share calls in proportion to their weights. Weight 0 stops all calls.'],
-    fields: [field('Weight', wanted), harm, field('Reason', reason, 'Visible to anyone who can view the instance.')],
+    text: [said(instance.id), ': Instances share calls in proportion to their weights. Weight 0 stops all calls.'],
+    fields: [replaced(instance, 'replaces'), field('Weight', wanted), change.warning, field('Reason', reason, 'Visible to anyone who can view the instance.')],
     button: 'Set weight',
-    act: async () => {
-      const json = { weight: wanted.valueAsNumber, reason: reason.value.trim() || undefined };
-      await (warning ? warning.send(json) : call('PUT', path, { json }));
-      await changed();
-      return `${id} has weight ${json.weight}.`;
-    },
+    act: () => change.send({ weight: wanted.valueAsNumber, reason: reason.value.trim() || undefined }),
+    changed,
   });
 }
 
 /**
  * @param {Registration} instance
- * @param {string} path
  * @param {() => Promise<void>} changed
  */
-function clearWeight({ id, weightOverride }, path, changed) {
-  const warning = weightOverride?.ownWeight === 0 ? harmWarning('DELETE', path) : null;
+function clearWeight(instance, changed) {
+  const change = new InstanceChange(instance, { method: 'DELETE', below: '/weight', verb: 'Clear weight', report: ({ id }) => `${id} has its own weight.` });
   confirm({
     title: 'Clear weight?',
-    text: [said(id), `: The instance's own weight of ${weightOverride?.ownWeight} applies again.`],
-    fields: warning ? [warning.element] : [],
+    text: [said(instance.id), ': The instance gets its own weight back.'],
+    fields: [replaced(instance, 'ends'), change.warning],
     button: 'Clear weight',
-    act: async () => {
-      await (warning ? warning.send() : call('DELETE', path));
-      await changed();
-      return `${id} has its own weight.`;
-    },
+    act: () => change.send(),
+    changed,
   });
+  if (instance.weightOverride?.ownWeight === 0) {
+    void change.preview();
+  }
 }
