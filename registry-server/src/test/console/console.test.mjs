@@ -340,6 +340,10 @@ test('everything can be done with the keys alone', async () => {
   await page.getByRole('button', { name: 'Drain', exact: true, disabled: false }).waitFor();
   await focus(/^Drain$/);
   await page.keyboard.press('Enter');
+  // Earlier tests have read the whole registry, so they may need this service.
+  await page.getByRole('button', { name: 'Drain anyway' }).waitFor();
+  await page.keyboard.press('Shift+Tab');
+  await page.keyboard.press('Enter');
   await page.getByRole('dialog', { name: 'Drain?' }).waitFor({ state: 'detached' });
   assert.equal(await http('keys'), 0);
   await page.keyboard.press('Escape');
@@ -498,6 +502,7 @@ test('an ontology is tried, put, looked at and removed; what is wrong with one i
   await page.getByRole('button', { name: 'Remove ' + name }).click();
   await page.locator('dialog', { hasText: /This change is breaking.*'Tried' is removed/s }).waitFor();
   await page.getByRole('dialog').getByRole('button', { name: 'Remove', exact: true }).click();
+  await page.getByRole('button', { name: 'Remove anyway' }).click();
   await eventually('removed', async () => (await node.call('GET', '/v1/ontologies/' + encodeURIComponent(name))).status === 404);
   await page.getByRole('button', { name, exact: true }).waitFor({ state: 'detached' });
 });

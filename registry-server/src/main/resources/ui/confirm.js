@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialog through which every change is made.
 
-import { Problem } from './api.js';
+import { Problem, get } from './api.js';
 import { h, put } from './dom.js';
 import { Trouble, dialog, dismiss, tell } from './ui.js';
 
@@ -33,12 +33,21 @@ export function onlyFor(version) {
 }
 
 /**
+ * @template {string} T
  * @param {unknown} error
- * @param {...string} types of problems
- * @returns {error is Problem}
+ * @param {...T} types of problems
+ * @returns {error is Problem & { type: T }}
  */
 export function isProblem(error, ...types) {
-  return error instanceof Problem && types.includes(error.type);
+  return error instanceof Problem && types.some(type => type === error.type);
+}
+
+/**
+ * Returns true if a change failed because the node has no majority. It can then neither check a change nor lock others out.
+ * @param {Problem} problem
+ */
+export async function lacksMajority(problem) {
+  return problem.type === 'not-ready' && await get('/v1/status').then(status => status.hasMajority === false, () => false);
 }
 
 /**
@@ -50,7 +59,7 @@ function nameField(problem, form) {
   const control = form.elements.namedItem(problem.field?.replace(/\[\d+\]$/, '') ?? '');
   const isText = control instanceof HTMLInputElement || control instanceof HTMLTextAreaElement;
   const label = control instanceof HTMLFieldSetElement ? control.querySelector('legend') : isText && control.labels?.[0];
-  problem.field = label ? label.textContent?.replace(' (optional)', '') : undefined;
+  problem.field = label ? label.textContent?.replace(' (optional)', '') : problem.field;
   return isText && control.checkVisibility() ? control : null;
 }
 

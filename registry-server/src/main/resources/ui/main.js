@@ -46,6 +46,11 @@ function mustStay() {
   return isWorking() || losses().length > 0;
 }
 
+/** Returns true if a change of the token must leave the view alone. The dialog of a change needs its view for the result. */
+function isInUse() {
+  return mustStay() || document.querySelector('dialog[open] .fields') !== null;
+}
+
 /** @param {HashChangeEvent} event has no addresses if the same view is asked for again */
 async function navigate({ oldURL }) {
   if (mustStay()) {
@@ -101,7 +106,7 @@ function show(moved) {
 /** Replaces the view with the sign-in form. A view that must stay offers to sign in beside its error. */
 function showSignIn() {
   const root = byId('view');
-  if (root.dataset.view === 'sign-in' || mustStay()) {
+  if (root.dataset.view === 'sign-in' || isInUse()) {
     return;
   }
   shown.abort();
@@ -179,7 +184,7 @@ function connected() {
     banner('gone', null);
   });
   connection.addEventListener('denied', showSignIn);
-  connection.addEventListener('token', () => (mustStay() ? showTokenButton() : show(false)));
+  connection.addEventListener('token', () => (isInUse() ? showTokenButton() : show(false)));
   connection.addEventListener('token', fitMenu);
   connection.addEventListener('token', () => status().catch(() => {})); // the next poll reports a failure
 }

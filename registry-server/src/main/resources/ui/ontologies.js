@@ -2,7 +2,7 @@
 // The ontologies in force; putting one, on trial or for good; taking one out.
 
 import { Problem, call, poll, get, text } from './api.js';
-import { Refusal, confirm, isProblem, onlyFor } from './confirm.js';
+import { Refusal, confirm, isProblem, lacksMajority, onlyFor } from './confirm.js';
 import { count, field, h, put, said, select } from './dom.js';
 import { button, input, oneAtATime } from './forms.js';
 import { sentences } from './labels.js';
@@ -400,9 +400,9 @@ async function send(change, verb, query, headers = onlyFor(change.shown)) {
       throw harm(change, verb, error.message.replace(/, so nothing was changed|; nothing was changed/, ''), error.body, headers);
     }
     // A node without a majority cannot check the version and write in one step, but a dry run can still check it.
-    if (isProblem(error, 'not-ready') && !query.force) {
+    if (!query.force && error instanceof Problem && await lacksMajority(error)) {
       const receipt = await dryRun(change).catch(() => Promise.reject(error));
-      throw harm(change, verb, error.message, receipt, {});
+      throw harm(change, verb, 'This node cannot reach a majority of the cluster, so it may miss a change on another node.', receipt, {});
     }
     throw error;
   }

@@ -3,7 +3,7 @@
 
 import { Problem, call, get } from './api.js';
 import { callerName } from './callers.js';
-import { Refusal, isProblem, onlyFor } from './confirm.js';
+import { Refusal, isProblem, lacksMajority, onlyFor } from './confirm.js';
 import { count, definitions, h, put, said } from './dom.js';
 import { hostPort, overrideText, sentences, weightText } from './labels.js';
 import { withoutFlags } from './ui.js';
@@ -126,9 +126,12 @@ export class InstanceChange {
             return this.send(json);
           });
       }
-      // Without a majority, the node cannot check the callers, but it can still make the change.
-      if (ifSafe && isProblem(error, 'unsafe-change', 'not-ready')) {
-        throw this.refusal(json, error.body.doubts ? harmOf(error.body) : { callers: [], doubts: [error.message] });
+      if (isProblem(error, 'unsafe-change')) {
+        throw this.refusal(json, harmOf(error.body));
+      }
+      // Only the deregistration of a lease can do without a majority.
+      if (ifSafe && !below && !this.shown.persistent && error instanceof Problem && await lacksMajority(error)) {
+        throw this.refusal(json, { callers: [], doubts: ['This node cannot reach a majority of the cluster.'] });
       }
       throw error;
     }

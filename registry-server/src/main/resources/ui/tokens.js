@@ -6,6 +6,7 @@ import { Refusal, confirm } from './confirm.js';
 import { field, h, pill, put, said } from './dom.js';
 import { button, checkbox, input, restartable } from './forms.js';
 import { SortableTable } from './table.js';
+import { resolve } from './terms.js';
 import { Trouble, protect } from './ui.js';
 
 const POLL_MILLIS = 10_000;
@@ -123,6 +124,9 @@ function openDialog(created, changed) {
   const editors = h('div', null, ruleEditor(['read'], readers), ruleEditor(['register', 'operate'], readers));
   const act = async () => {
     const rules = [...readers].map((read, index) => read(index));
+    for (const [index, { limits }] of rules.entries()) {
+      limits.concepts = await resolve(limits.concepts ?? [], 'tag', undefined, `rules[${index}].limits.concepts`);
+    }
     const ttlMillis = days.value ? days.valueAsNumber * MILLIS_PER_DAY : undefined;
     const create = async () => {
       created(await call('POST', '/v1/tokens', { json: { rules, note: note.value.trim() || undefined, ttlMillis } }));

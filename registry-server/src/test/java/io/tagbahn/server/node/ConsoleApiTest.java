@@ -58,7 +58,7 @@ final class ConsoleApiTest {
     private static List<String> texts(Answer answer, String field) {
         assertThat(answer.status()).as(answer.response().body()).isEqualTo(200);
         List<String> texts = new ArrayList<>();
-        answer.json().get(field).forEach(each -> texts.add(each.asText()));
+        answer.json().get(field).forEach(each -> texts.add(each.asString()));
         return texts;
     }
 
@@ -132,7 +132,7 @@ final class ConsoleApiTest {
                 conditional("POST", "/v1/instances", "if-none-match", "*", CARDS.replace("localhost", "LocalHost."));
 
         assertThat(refused.status()).isEqualTo(412);
-        assertThat(refused.json().get("instanceId").asText()).isEqualTo("cards/localhost:80");
+        assertThat(refused.json().get("instanceId").asString()).isEqualTo("cards/localhost:80");
     }
 
     @Test
@@ -172,8 +172,8 @@ final class ConsoleApiTest {
 
         Answer misspelt = convert("query", List.of("eu", ":paymnet"));
 
-        assertThat(misspelt.json().get("field").asText()).isEqualTo("tags[1]");
-        assertThat(misspelt.json().get("detail").asText()).contains("did you mean 'payment'");
+        assertThat(misspelt.json().get("field").asString()).isEqualTo("tags[1]");
+        assertThat(misspelt.json().get("detail").asString()).contains("did you mean 'payment'");
         assertThat(convert("label", Collections.nCopies(1_001, "eu")).status()).isEqualTo(400);
         assertThat(convert("turtle", List.of("eu")).status()).isEqualTo(400);
     }

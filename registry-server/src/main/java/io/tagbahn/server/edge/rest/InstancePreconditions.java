@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 
 /**
  * Applies If-Match and If-None-Match to the changes of an instance. The conditional changes of one node take turns. Those of
- * different nodes do not, so that an operator can still drain an instance without a majority.
+ * different nodes do not, because a registration with a lease must not need a majority.
  */
 final class InstancePreconditions {
 

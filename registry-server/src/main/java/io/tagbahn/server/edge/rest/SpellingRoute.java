@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.rest;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.internal.Concepts;
 import io.tagbahn.semantics.internal.SpellingResolver;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
 
@@ -77,7 +80,11 @@ final class SpellingRoute {
     }
 
     private CompletionStage<HttpReply> resolve(SpellingResolver resolver, List<String> texts, CallContext context) {
-        return scan(resolver, Optional.empty(), PAGES_MAX, context).thenApply(_ -> {
+        return scan(resolver, Optional.empty(), PAGES_MAX, context).handle((_, error) -> {
+            // If the registrations cannot be read, the names of the ontologies still resolve.
+            if (error != null && !(Futures.cause(error) instanceof RegistryException)) {
+                throw new CompletionException(Futures.cause(error));
+            }
             List<String> tags = new ArrayList<>();
             for (String text : texts) {
                 try {
