@@ -294,6 +294,7 @@ test('a team gets a token for its own service, which opens its namespace and can
   await row.getByText('revoked').waitFor();
   await team.getByText('The token is invalid').waitFor();
   await team.close();
+  await click('Done');
   await click('Sign out');
   await page.getByText('A token is required').waitFor();
   assert.equal(await page.evaluate(() => sessionStorage.length), 0);
