@@ -125,7 +125,7 @@ test('a description appears with the names that its author wrote', async () => {
   await register('acme-1', { tags: ['eu', ...JSON.parse((await tagbahn('to-tags', '--json', file)).out)] });
   for (const [query, tags] of [
     ['card-payment', ['acme-pay a card-payment']],
-    ['* <https://shop.example/ns#offers> *', ['acme-pay offers <#plan>', 'acme-pay offers _:b0']],
+    ['* <https://shop.example/ns#offers> *', ['acme-pay offers acme-pay<#plan>', 'acme-pay offers _:acme-pay.b0']],
   ]) {
     await page.goto('about:blank');
     await page.goto(`${node.url}#/query?all=${encodeURIComponent(query)}`);
