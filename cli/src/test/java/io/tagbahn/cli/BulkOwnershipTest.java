@@ -132,6 +132,32 @@ final class BulkOwnershipTest {
     }
 
     @Test
+    void whatApplyHasCopiedFromAnotherClusterIsItsOwnUntilAServiceRegistersIt() throws Exception {
+        registerOthers();
+        String export = succeed("export").out();
+        Path file = folder.resolve("export.yaml");
+
+        try (TestingNode other = TestingNode.start(
+                folder.resolve("other"), Map.of("http.listen", "127.0.0.1:0", "compat.consul", "true"))) {
+            registry = other.address();
+            succeed("apply -f " + Files.writeString(file, export));
+            assertThat(succeed("export").out()).isEqualTo(export);
+            assertThat(succeed("apply -f " + file).err()).contains("2 unchanged");
+
+            Files.writeString(file, export.replace("port: 700", "port: 800"));
+            assertThat(succeed("apply -f " + file).err()).contains("2 updated");
+            assertThat(succeed("apply --prune -f " + fileOf()).err()).contains("2 deleted");
+
+            succeed("apply -f " + file);
+            succeed("snapshot save " + snapshot);
+            registerThroughConsul(other, 7009);
+            assertThat(run("apply -f " + file).err()).contains("Consul's API", "1 refused");
+            succeed("snapshot restore " + snapshot);
+            assertThat(succeed("instances").out()).contains(":7009");
+        }
+    }
+
+    @Test
     void restoreKeepsWhatDiffersAndRestoresTheRest() throws IOException {
         putTaxonomy("payment: {}");
         succeed("namespace create shared");

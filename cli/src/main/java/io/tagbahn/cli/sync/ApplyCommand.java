@@ -185,7 +185,9 @@ public final class ApplyCommand implements Callable<Integer> {
     private Map<InstanceId, Long> write(
             RegistryClient client, List<RegisterRequest> requests, Consumer<InstanceId> onWritten) {
         Map<InstanceId, Long> generations = new HashMap<>();
-        Reconciliation.write(client, requests, (request, grant) -> {
+        List<RegisterRequest> marked =
+                requests.stream().map(AppliedMarks::added).toList();
+        Reconciliation.write(client, marked, (request, grant) -> {
             generations.put(grant.instanceId(), grant.generation());
             onWritten.accept(grant.instanceId());
             Reconciliation.printWarnings(environment, grant);

@@ -32,7 +32,11 @@ public final class ExportCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (RegistryClient client = registry.connect(environment, namespace.valueOrWarn(environment))) {
-            InstancesWriter.write(client.backup().persistentRegistrations(), environment.out()::line);
+            InstancesWriter.write(
+                    client.backup().persistentRegistrations().stream()
+                            .map(AppliedMarks::removed)
+                            .toList(),
+                    environment.out()::line);
         }
         return ExitCode.DONE;
     }

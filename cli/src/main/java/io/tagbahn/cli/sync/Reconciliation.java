@@ -13,7 +13,6 @@ import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.RegisterRequest;
-import io.tagbahn.server.edge.consul.ConsulRegistration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,13 +45,13 @@ record Reconciliation(
         Map<InstanceId, Long> existing = new TreeMap<>();
         Map<InstanceId, String> owners = new TreeMap<>();
         for (RegisterRequest current : client.backup().persistentRegistrationsWithGenerations()) {
-            remaining.put(id(current), RegisterRequest.persistent(current.instance(), current.tags()));
+            remaining.put(id(current), AppliedMarks.removed(current));
             existing.put(id(current), current.generation().orElse(0));
             owner(current.instance()).ifPresent(owner -> owners.put(id(current), owner));
         }
         List<RegisterRequest> writes = new ArrayList<>();
         for (RegisterRequest request : wanted) {
-            if (!request.equals(remaining.remove(id(request)))) {
+            if (!AppliedMarks.removed(request).equals(remaining.remove(id(request)))) {
                 writes.add(request);
             }
         }
@@ -75,12 +74,10 @@ record Reconciliation(
 
     /** Of those who make persistent registrations, imports and Consul's API mark theirs in the metadata. */
     static Optional<String> owner(Instance instance) {
-        if (ImportMetadata.isCopy(instance)) {
+        if (AppliedMarks.isOfImport(instance)) {
             return Optional.of("the import '" + instance.metadata().get(ImportMetadata.SOURCE) + "'");
         }
-        return ConsulRegistration.isConsuls(instance)
-                ? Optional.of("a service that uses Consul's API")
-                : Optional.empty();
+        return AppliedMarks.isOfConsul(instance) ? Optional.of("a service that uses Consul's API") : Optional.empty();
     }
 
     static InstanceId id(RegisterRequest request) {
