@@ -14,8 +14,6 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,17 +29,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code register} and {@code snapshot save} where they would destroy something that they do not own. */
+/** {@code register} where it would destroy something that it does not own. */
 @Tag("extended")
 final class UnintendedReplacementTest {
 
     private static final String CARDS = "register --id host-1 --name cards --address 10.0.0.5:80 ";
 
-    private final Path folder;
     private final TestingNode node;
 
     UnintendedReplacementTest(@TempDir Path folder) {
-        this.folder = folder;
         this.node = TestingNode.start(folder.resolve("data"));
     }
 
@@ -82,26 +78,6 @@ final class UnintendedReplacementTest {
         registerCardsYesterday(Map.of("tagbahn.import", "eu"));
 
         succeed("register --id host-1 --name refunds --address 10.0.0.5:81 --persistent");
-    }
-
-    @Test
-    void emptyClusterDoesNotOverwriteABackup() throws IOException {
-        Path backup = folder.resolve("backup.zip");
-        succeed(CARDS + "--persistent");
-        succeed("snapshot save " + backup);
-        byte[] saved = Files.readAllBytes(backup);
-
-        try (TestingNode empty = TestingNode.start(folder.resolve("empty"))) {
-            String[] save = {"snapshot", "save", backup.toString()};
-            Outcome outcome = TestingRun.at(empty, save);
-
-            assertThat(outcome.exitCode()).isEqualTo(2);
-            assertThat(outcome.err()).contains("1 persistent registration", "delete the file");
-            assertThat(backup).hasBinaryContent(saved);
-            Files.writeString(backup, "not a snapshot");
-            assertThat(TestingRun.at(empty, save).exitCode()).isZero();
-            assertThat(TestingRun.at(empty, save).exitCode()).isZero();
-        }
     }
 
     /** A registration that is older than its lease looks like that of a service that sends heartbeats. */

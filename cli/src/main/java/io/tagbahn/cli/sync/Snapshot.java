@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * A backup of everything that a cluster keeps on disk, and its file.
  *
  * <p>The file is a ZIP archive, so every entry has a checksum and standard tools can open it. {@code manifest.json} comes
- * first. It has the format's version, the tokens, the status overrides and the list of ontologies. {@code
+ * first. It has the format's version, the origin, the tokens, the status overrides and the list of ontologies. {@code
  * instances.yaml}, in the format of {@code apply}, and {@code ontologies/N} follow.
  *
  * <p>The overrides and instances named so far are those of the default namespace. Version 2 adds the definitions and overrides
@@ -92,7 +92,8 @@ record Snapshot(
             List<OntologyEntry> ontologies,
             List<String> tokens,
             List<OverrideEntry> overrides,
-            @Nullable List<NamespaceEntry> namespaces) {}
+            @Nullable List<NamespaceEntry> namespaces,
+            @Nullable SnapshotOrigin origin) {}
 
     /**
      * @param overrides absent for the default namespace
@@ -151,8 +152,12 @@ record Snapshot(
         return namespace.isDefault() ? INSTANCES : "namespaces/" + namespace + "/" + INSTANCES;
     }
 
-    /** Replaces the file atomically with one that only its owner can read. */
-    void save(Path file) throws IOException {
+    /**
+     * Replaces the file atomically with one that only its owner can read.
+     *
+     * @param keptAs the name that the present file gets once the new one is written, if it is to be kept
+     */
+    void save(Path file, SnapshotOrigin origin, Optional<Path> keptAs) throws IOException {
         if (Files.exists(file) && !Files.isRegularFile(file)) {
             throw new IOException("not a regular file");
         }
@@ -165,7 +170,10 @@ record Snapshot(
                 }
             };
             try (ZipOutputStream zip = new ZipOutputStream(keptOpen)) {
-                writeEntries(zip);
+                writeEntries(zip, origin);
+            }
+            if (keptAs.isPresent()) {
+                Files.move(target, keptAs.get());
             }
         });
     }
@@ -180,7 +188,7 @@ record Snapshot(
                 : VERSION_WITHOUT_WEIGHTS;
     }
 
-    private Manifest manifest() {
+    private Manifest manifest(SnapshotOrigin origin) {
         boolean plain = version() == VERSION_WITHOUT_NAMESPACES;
         return new Manifest(
                 version(),
@@ -189,7 +197,8 @@ record Snapshot(
                         .toList(),
                 tokens,
                 overrideEntries(namespaces.get(0)),
-                plain ? null : namespaces.stream().map(Snapshot::entry).toList());
+                plain ? null : namespaces.stream().map(Snapshot::entry).toList(),
+                origin);
     }
 
     private static NamespaceEntry entry(Contents namespace) {
@@ -222,9 +231,9 @@ record Snapshot(
                 .toList();
     }
 
-    private void writeEntries(ZipOutputStream zip) throws IOException {
+    private void writeEntries(ZipOutputStream zip, SnapshotOrigin origin) throws IOException {
         Map<String, byte[]> entries = new LinkedHashMap<>();
-        entries.put(MANIFEST, new Gson().toJson(manifest()).getBytes(StandardCharsets.UTF_8));
+        entries.put(MANIFEST, new Gson().toJson(manifest(origin)).getBytes(StandardCharsets.UTF_8));
         for (Contents namespace : namespaces) {
             StringBuilder instances = new StringBuilder();
             InstancesWriter.write(
@@ -256,6 +265,17 @@ record Snapshot(
             throw new InvalidArgument(file.toString(), "the snapshot is damaged: " + Causes.reason(e));
         } catch (IOException e) {
             throw new InvalidArgument(file.toString(), Causes.reason(e));
+        }
+    }
+
+    /** Reads only the origin. It is empty if the file is unreadable or damaged, or if an earlier release saved it. */
+    static Optional<SnapshotOrigin> originOf(Path file) {
+        try {
+            String manifest = new String(SnapshotArchive.manifestOf(file), StandardCharsets.UTF_8);
+            return Optional.ofNullable(new Gson().fromJson(manifest, Manifest.class))
+                    .map(Manifest::origin);
+        } catch (IOException | JsonParseException _) {
+            return Optional.empty();
         }
     }
 

@@ -44,6 +44,17 @@ final class SnapshotArchive {
         }
     }
 
+    /** Reads the manifest of a file as it was saved, without the other entries. */
+    static byte[] manifestOf(Path file) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(file), StandardCharsets.ISO_8859_1)) {
+            ZipEntry first = zip.getNextEntry();
+            if (first == null || !first.getName().equals(MANIFEST)) {
+                throw new IOException(NOT_A_SNAPSHOT);
+            }
+            return new LimitedInput(BYTES_MAX).read(zip).orElseThrow(SnapshotArchive::tooLarge);
+        }
+    }
+
     private static void checkIsZip(String head) throws IOException {
         if (head.startsWith("\u001f\u008b") || head.startsWith("ustar", TAR_MAGIC_OFFSET)) {
             throw new IOException("this is a gzip or tar file, not a snapshot; unpack it, and restore the ZIP file");

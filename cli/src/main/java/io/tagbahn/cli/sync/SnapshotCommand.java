@@ -7,19 +7,20 @@ import io.tagbahn.cli.console.ChangesRegistry;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.JsonOption;
-import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.cli.sync.SnapshotRestore.Conflicts;
 import io.tagbahn.cli.sync.SnapshotRestore.Surplus;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryOntologies;
-import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.NodeStatus;
 import io.tagbahn.text.Causes;
 import io.tagbahn.text.Plural;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,7 +52,7 @@ public final class SnapshotCommand {
         @Parameters(
                 paramLabel = "FILE",
                 description =
-                        "Write this file, replacing it if it exists. An empty cluster does not replace a snapshot that has data.")
+                        "Write this file. If it may hold the backup of another cluster, that is kept under a new name.")
         private Path file = Path.of("");
 
         @Mixin
@@ -64,14 +65,14 @@ public final class SnapshotCommand {
         @Override
         public Integer call() {
             Snapshot snapshot;
+            NodeStatus node;
             try (RegistryClient client = registry.asTarget(environment).connect(environment)) {
                 snapshot = new SnapshotSave(client, ontologies(client, registry), environment::printWarning).read();
-            }
-            if (snapshot.isBlank() && Files.isRegularFile(file)) {
-                checkNoDataInFile();
+                // It is read last, so that a cluster that was replaced meanwhile cannot pass for the former one.
+                node = client.status();
             }
             try {
-                snapshot.save(file);
+                write(snapshot, node, InstantSource.system().instant());
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot write " + file + ": " + Causes.reason(e), e);
             }
@@ -80,18 +81,12 @@ public final class SnapshotCommand {
             return ExitCode.DONE;
         }
 
-        /** A scheduled backup keeps running after the cluster has lost its data, which is when the file is needed. */
-        private void checkNoDataInFile() {
-            Snapshot earlier;
-            try {
-                earlier = Snapshot.load(file);
-            } catch (InvalidArgument e) {
-                return; // The file is no usable backup.
-            }
-            if (!earlier.isBlank()) {
-                throw new UsageError("the cluster is empty, so saving would destroy the backup of " + earlier.summary()
-                        + " in " + file + "; restore it, or delete the file to save anyway");
-            }
+        private void write(Snapshot snapshot, NodeStatus node, Instant now) throws IOException {
+            Optional<String> reason = KeptBackups.reasonToKeep(file, snapshot, node, now);
+            Optional<Path> keptAs = reason.isPresent() ? Optional.of(KeptBackups.freeName(file)) : Optional.empty();
+            snapshot.save(file, SnapshotOrigin.of(node, now), keptAs);
+            keptAs.ifPresent(kept -> environment.printWarning("kept the former " + file + " as " + kept + ", because "
+                    + reason.orElseThrow() + "; restore it if data is missing, or else delete it"));
         }
     }
 
@@ -142,6 +137,11 @@ public final class SnapshotCommand {
         public Integer call() {
             RegistryOptions target = registry.asTarget(environment);
             Snapshot snapshot = Snapshot.load(file);
+            List<Path> earlier = KeptBackups.of(file);
+            if (!earlier.isEmpty()) {
+                environment.printStatus(
+                        file + " has replaced an earlier backup; if it lacks your data, restore " + earlier.getLast());
+            }
             SnapshotRestore.Result result;
             try (RegistryClient client = target.connect(environment)) {
                 Surplus surplus = prune ? Surplus.DELETE : Surplus.KEEP;
