@@ -1890,6 +1890,7 @@ const Discovery_discover_result = class {
     this.success = null;
     this.noPeersAvailable = null;
     this.invalidServiceName = null;
+    this.invalidArgument = null;
     this.notReady = null;
     this.overloaded = null;
     this.unauthorized = null;
@@ -1899,6 +1900,10 @@ const Discovery_discover_result = class {
     }
     if (args instanceof ttypes.InvalidServiceName) {
         this.invalidServiceName = args;
+        return;
+    }
+    if (args instanceof ttypes.InvalidArgument) {
+        this.invalidArgument = args;
         return;
     }
     if (args instanceof ttypes.NotReady) {
@@ -1922,6 +1927,9 @@ const Discovery_discover_result = class {
       }
       if (args.invalidServiceName !== undefined && args.invalidServiceName !== null) {
         this.invalidServiceName = args.invalidServiceName;
+      }
+      if (args.invalidArgument !== undefined && args.invalidArgument !== null) {
+        this.invalidArgument = args.invalidArgument;
       }
       if (args.notReady !== undefined && args.notReady !== null) {
         this.notReady = args.notReady;
@@ -1965,6 +1973,14 @@ const Discovery_discover_result = class {
         if (ftype == Thrift.Type.STRUCT) {
           this.invalidServiceName = new ttypes.InvalidServiceName();
           this.invalidServiceName[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 6:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.invalidArgument = new ttypes.InvalidArgument();
+          this.invalidArgument[Symbol.for("read")](input);
         } else {
           input.skip(ftype);
         }
@@ -2017,6 +2033,11 @@ const Discovery_discover_result = class {
     if (this.invalidServiceName !== null && this.invalidServiceName !== undefined) {
       output.writeFieldBegin('invalidServiceName', Thrift.Type.STRUCT, 2);
       this.invalidServiceName[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
+      output.writeFieldBegin('invalidArgument', Thrift.Type.STRUCT, 6);
+      this.invalidArgument[Symbol.for("write")](output);
       output.writeFieldEnd();
     }
     if (this.notReady !== null && this.notReady !== undefined) {
@@ -4436,11 +4457,16 @@ const Discovery_getOntology_result = class {
   constructor(args) {
     this.success = null;
     this.notFound = null;
+    this.invalidArgument = null;
     this.notReady = null;
     this.overloaded = null;
     this.unauthorized = null;
     if (args instanceof ttypes.NotFound) {
         this.notFound = args;
+        return;
+    }
+    if (args instanceof ttypes.InvalidArgument) {
+        this.invalidArgument = args;
         return;
     }
     if (args instanceof ttypes.NotReady) {
@@ -4461,6 +4487,9 @@ const Discovery_getOntology_result = class {
       }
       if (args.notFound !== undefined && args.notFound !== null) {
         this.notFound = args.notFound;
+      }
+      if (args.invalidArgument !== undefined && args.invalidArgument !== null) {
+        this.invalidArgument = args.invalidArgument;
       }
       if (args.notReady !== undefined && args.notReady !== null) {
         this.notReady = args.notReady;
@@ -4496,6 +4525,14 @@ const Discovery_getOntology_result = class {
         if (ftype == Thrift.Type.STRUCT) {
           this.notFound = new ttypes.NotFound();
           this.notFound[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.invalidArgument = new ttypes.InvalidArgument();
+          this.invalidArgument[Symbol.for("read")](input);
         } else {
           input.skip(ftype);
         }
@@ -4543,6 +4580,11 @@ const Discovery_getOntology_result = class {
     if (this.notFound !== null && this.notFound !== undefined) {
       output.writeFieldBegin('notFound', Thrift.Type.STRUCT, 1);
       this.notFound[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
+      output.writeFieldBegin('invalidArgument', Thrift.Type.STRUCT, 2);
+      this.invalidArgument[Symbol.for("write")](output);
       output.writeFieldEnd();
     }
     if (this.notReady !== null && this.notReady !== undefined) {
@@ -4622,9 +4664,14 @@ const Discovery_listOntologies_args = class {
 const Discovery_listOntologies_result = class {
   constructor(args) {
     this.success = null;
+    this.invalidArgument = null;
     this.notReady = null;
     this.overloaded = null;
     this.unauthorized = null;
+    if (args instanceof ttypes.InvalidArgument) {
+        this.invalidArgument = args;
+        return;
+    }
     if (args instanceof ttypes.NotReady) {
         this.notReady = args;
         return;
@@ -4640,6 +4687,9 @@ const Discovery_listOntologies_result = class {
     if (args) {
       if (args.success !== undefined && args.success !== null) {
         this.success = Thrift.copyList(args.success, [ttypes.OntologyInfo]);
+      }
+      if (args.invalidArgument !== undefined && args.invalidArgument !== null) {
+        this.invalidArgument = args.invalidArgument;
       }
       if (args.notReady !== undefined && args.notReady !== null) {
         this.notReady = args.notReady;
@@ -4675,6 +4725,14 @@ const Discovery_listOntologies_result = class {
             this.success.push(elem490);
           }
           input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.invalidArgument = new ttypes.InvalidArgument();
+          this.invalidArgument[Symbol.for("read")](input);
         } else {
           input.skip(ftype);
         }
@@ -4724,6 +4782,11 @@ const Discovery_listOntologies_result = class {
         }
       }
       output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
+      output.writeFieldBegin('invalidArgument', Thrift.Type.STRUCT, 2);
+      this.invalidArgument[Symbol.for("write")](output);
       output.writeFieldEnd();
     }
     if (this.notReady !== null && this.notReady !== undefined) {
@@ -4994,11 +5057,16 @@ const Discovery_removeOntology_args = class {
 const Discovery_removeOntology_result = class {
   constructor(args) {
     this.notFound = null;
+    this.invalidArgument = null;
     this.notReady = null;
     this.overloaded = null;
     this.unauthorized = null;
     if (args instanceof ttypes.NotFound) {
         this.notFound = args;
+        return;
+    }
+    if (args instanceof ttypes.InvalidArgument) {
+        this.invalidArgument = args;
         return;
     }
     if (args instanceof ttypes.NotReady) {
@@ -5016,6 +5084,9 @@ const Discovery_removeOntology_result = class {
     if (args) {
       if (args.notFound !== undefined && args.notFound !== null) {
         this.notFound = args.notFound;
+      }
+      if (args.invalidArgument !== undefined && args.invalidArgument !== null) {
+        this.invalidArgument = args.invalidArgument;
       }
       if (args.notReady !== undefined && args.notReady !== null) {
         this.notReady = args.notReady;
@@ -5043,6 +5114,14 @@ const Discovery_removeOntology_result = class {
         if (ftype == Thrift.Type.STRUCT) {
           this.notFound = new ttypes.NotFound();
           this.notFound[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.invalidArgument = new ttypes.InvalidArgument();
+          this.invalidArgument[Symbol.for("read")](input);
         } else {
           input.skip(ftype);
         }
@@ -5085,6 +5164,11 @@ const Discovery_removeOntology_result = class {
     if (this.notFound !== null && this.notFound !== undefined) {
       output.writeFieldBegin('notFound', Thrift.Type.STRUCT, 1);
       this.notFound[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
+      output.writeFieldBegin('invalidArgument', Thrift.Type.STRUCT, 2);
+      this.invalidArgument[Symbol.for("write")](output);
       output.writeFieldEnd();
     }
     if (this.notReady !== null && this.notReady !== undefined) {
@@ -5374,9 +5458,14 @@ const Discovery_members_args = class {
 const Discovery_members_result = class {
   constructor(args) {
     this.success = null;
+    this.invalidArgument = null;
     this.notReady = null;
     this.overloaded = null;
     this.unauthorized = null;
+    if (args instanceof ttypes.InvalidArgument) {
+        this.invalidArgument = args;
+        return;
+    }
     if (args instanceof ttypes.NotReady) {
         this.notReady = args;
         return;
@@ -5392,6 +5481,9 @@ const Discovery_members_result = class {
     if (args) {
       if (args.success !== undefined && args.success !== null) {
         this.success = Thrift.copyList(args.success, [ttypes.MemberInfo]);
+      }
+      if (args.invalidArgument !== undefined && args.invalidArgument !== null) {
+        this.invalidArgument = args.invalidArgument;
       }
       if (args.notReady !== undefined && args.notReady !== null) {
         this.notReady = args.notReady;
@@ -5427,6 +5519,14 @@ const Discovery_members_result = class {
             this.success.push(elem495);
           }
           input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.invalidArgument = new ttypes.InvalidArgument();
+          this.invalidArgument[Symbol.for("read")](input);
         } else {
           input.skip(ftype);
         }
@@ -5476,6 +5576,11 @@ const Discovery_members_result = class {
         }
       }
       output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
+      output.writeFieldBegin('invalidArgument', Thrift.Type.STRUCT, 2);
+      this.invalidArgument[Symbol.for("write")](output);
       output.writeFieldEnd();
     }
     if (this.notReady !== null && this.notReady !== undefined) {
@@ -6441,9 +6546,14 @@ const Discovery_exportConceptHistory_args = class {
 const Discovery_exportConceptHistory_result = class {
   constructor(args) {
     this.success = null;
+    this.invalidArgument = null;
     this.notReady = null;
     this.overloaded = null;
     this.unauthorized = null;
+    if (args instanceof ttypes.InvalidArgument) {
+        this.invalidArgument = args;
+        return;
+    }
     if (args instanceof ttypes.NotReady) {
         this.notReady = args;
         return;
@@ -6459,6 +6569,9 @@ const Discovery_exportConceptHistory_result = class {
     if (args) {
       if (args.success !== undefined && args.success !== null) {
         this.success = args.success;
+      }
+      if (args.invalidArgument !== undefined && args.invalidArgument !== null) {
+        this.invalidArgument = args.invalidArgument;
       }
       if (args.notReady !== undefined && args.notReady !== null) {
         this.notReady = args.notReady;
@@ -6485,6 +6598,14 @@ const Discovery_exportConceptHistory_result = class {
         case 0:
         if (ftype == Thrift.Type.STRING) {
           this.success = input.readBinary();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.invalidArgument = new ttypes.InvalidArgument();
+          this.invalidArgument[Symbol.for("read")](input);
         } else {
           input.skip(ftype);
         }
@@ -6527,6 +6648,11 @@ const Discovery_exportConceptHistory_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.STRING, 0);
       output.writeBinary(this.success);
+      output.writeFieldEnd();
+    }
+    if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
+      output.writeFieldBegin('invalidArgument', Thrift.Type.STRUCT, 2);
+      this.invalidArgument[Symbol.for("write")](output);
       output.writeFieldEnd();
     }
     if (this.notReady !== null && this.notReady !== undefined) {
@@ -7795,9 +7921,14 @@ const Discovery_listTokens_args = class {
 const Discovery_listTokens_result = class {
   constructor(args) {
     this.success = null;
+    this.invalidArgument = null;
     this.notReady = null;
     this.overloaded = null;
     this.unauthorized = null;
+    if (args instanceof ttypes.InvalidArgument) {
+        this.invalidArgument = args;
+        return;
+    }
     if (args instanceof ttypes.NotReady) {
         this.notReady = args;
         return;
@@ -7813,6 +7944,9 @@ const Discovery_listTokens_result = class {
     if (args) {
       if (args.success !== undefined && args.success !== null) {
         this.success = Thrift.copyList(args.success, [ttypes.TokenInfo]);
+      }
+      if (args.invalidArgument !== undefined && args.invalidArgument !== null) {
+        this.invalidArgument = args.invalidArgument;
       }
       if (args.notReady !== undefined && args.notReady !== null) {
         this.notReady = args.notReady;
@@ -7848,6 +7982,14 @@ const Discovery_listTokens_result = class {
             this.success.push(elem520);
           }
           input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.invalidArgument = new ttypes.InvalidArgument();
+          this.invalidArgument[Symbol.for("read")](input);
         } else {
           input.skip(ftype);
         }
@@ -7897,6 +8039,11 @@ const Discovery_listTokens_result = class {
         }
       }
       output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
+      output.writeFieldBegin('invalidArgument', Thrift.Type.STRUCT, 2);
+      this.invalidArgument[Symbol.for("write")](output);
       output.writeFieldEnd();
     }
     if (this.notReady !== null && this.notReady !== undefined) {
@@ -8787,6 +8934,9 @@ const DiscoveryClient = class DiscoveryClient {
     if (null !== result.invalidServiceName) {
       return callback(result.invalidServiceName);
     }
+    if (null !== result.invalidArgument) {
+      return callback(result.invalidArgument);
+    }
     if (null !== result.notReady) {
       return callback(result.notReady);
     }
@@ -9612,6 +9762,9 @@ const DiscoveryClient = class DiscoveryClient {
     if (null !== result.notFound) {
       return callback(result.notFound);
     }
+    if (null !== result.invalidArgument) {
+      return callback(result.invalidArgument);
+    }
     if (null !== result.notReady) {
       return callback(result.notReady);
     }
@@ -9672,6 +9825,9 @@ const DiscoveryClient = class DiscoveryClient {
     result[Symbol.for("read")](input);
     input.readMessageEnd();
 
+    if (null !== result.invalidArgument) {
+      return callback(result.invalidArgument);
+    }
     if (null !== result.notReady) {
       return callback(result.notReady);
     }
@@ -9798,6 +9954,9 @@ const DiscoveryClient = class DiscoveryClient {
     if (null !== result.notFound) {
       return callback(result.notFound);
     }
+    if (null !== result.invalidArgument) {
+      return callback(result.invalidArgument);
+    }
     if (null !== result.notReady) {
       return callback(result.notReady);
     }
@@ -9921,6 +10080,9 @@ const DiscoveryClient = class DiscoveryClient {
     result[Symbol.for("read")](input);
     input.readMessageEnd();
 
+    if (null !== result.invalidArgument) {
+      return callback(result.invalidArgument);
+    }
     if (null !== result.notReady) {
       return callback(result.notReady);
     }
@@ -10283,6 +10445,9 @@ const DiscoveryClient = class DiscoveryClient {
     result[Symbol.for("read")](input);
     input.readMessageEnd();
 
+    if (null !== result.invalidArgument) {
+      return callback(result.invalidArgument);
+    }
     if (null !== result.notReady) {
       return callback(result.notReady);
     }
@@ -10718,6 +10883,9 @@ const DiscoveryClient = class DiscoveryClient {
     result[Symbol.for("read")](input);
     input.readMessageEnd();
 
+    if (null !== result.invalidArgument) {
+      return callback(result.invalidArgument);
+    }
     if (null !== result.notReady) {
       return callback(result.notReady);
     }
@@ -11211,7 +11379,7 @@ const DiscoveryProcessor = class DiscoveryProcessor {
         output.flush();
       }).catch(err => {
         let result;
-        if (err instanceof ttypes.NoPeersAvailable || err instanceof ttypes.InvalidServiceName || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+        if (err instanceof ttypes.NoPeersAvailable || err instanceof ttypes.InvalidServiceName || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
           result = new Discovery_discover_result(err);
           output.writeMessageBegin("discover", Thrift.MessageType.REPLY, seqid);
         } else {
@@ -11225,7 +11393,7 @@ const DiscoveryProcessor = class DiscoveryProcessor {
     } else {
       this._handler.discover(args.query, (err, result) => {
         let result_obj;
-        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.NoPeersAvailable || err instanceof ttypes.InvalidServiceName || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.NoPeersAvailable || err instanceof ttypes.InvalidServiceName || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
           result_obj = new Discovery_discover_result((err !== null || typeof err === 'undefined') ? err : {success: result});
           output.writeMessageBegin("discover", Thrift.MessageType.REPLY, seqid);
         } else {
@@ -11757,7 +11925,7 @@ const DiscoveryProcessor = class DiscoveryProcessor {
         output.flush();
       }).catch(err => {
         let result;
-        if (err instanceof ttypes.NotFound || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+        if (err instanceof ttypes.NotFound || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
           result = new Discovery_getOntology_result(err);
           output.writeMessageBegin("getOntology", Thrift.MessageType.REPLY, seqid);
         } else {
@@ -11771,7 +11939,7 @@ const DiscoveryProcessor = class DiscoveryProcessor {
     } else {
       this._handler.getOntology(args.query, (err, result) => {
         let result_obj;
-        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.NotFound || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.NotFound || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
           result_obj = new Discovery_getOntology_result((err !== null || typeof err === 'undefined') ? err : {success: result});
           output.writeMessageBegin("getOntology", Thrift.MessageType.REPLY, seqid);
         } else {
@@ -11799,7 +11967,7 @@ const DiscoveryProcessor = class DiscoveryProcessor {
         output.flush();
       }).catch(err => {
         let result;
-        if (err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+        if (err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
           result = new Discovery_listOntologies_result(err);
           output.writeMessageBegin("listOntologies", Thrift.MessageType.REPLY, seqid);
         } else {
@@ -11813,7 +11981,7 @@ const DiscoveryProcessor = class DiscoveryProcessor {
     } else {
       this._handler.listOntologies(args.context, (err, result) => {
         let result_obj;
-        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
           result_obj = new Discovery_listOntologies_result((err !== null || typeof err === 'undefined') ? err : {success: result});
           output.writeMessageBegin("listOntologies", Thrift.MessageType.REPLY, seqid);
         } else {
@@ -11883,7 +12051,7 @@ const DiscoveryProcessor = class DiscoveryProcessor {
         output.flush();
       }).catch(err => {
         let result;
-        if (err instanceof ttypes.NotFound || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+        if (err instanceof ttypes.NotFound || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
           result = new Discovery_removeOntology_result(err);
           output.writeMessageBegin("removeOntology", Thrift.MessageType.REPLY, seqid);
         } else {
@@ -11897,7 +12065,7 @@ const DiscoveryProcessor = class DiscoveryProcessor {
     } else {
       this._handler.removeOntology(args.query, (err, result) => {
         let result_obj;
-        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.NotFound || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.NotFound || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
           result_obj = new Discovery_removeOntology_result((err !== null || typeof err === 'undefined') ? err : {success: result});
           output.writeMessageBegin("removeOntology", Thrift.MessageType.REPLY, seqid);
         } else {
@@ -11967,7 +12135,7 @@ const DiscoveryProcessor = class DiscoveryProcessor {
         output.flush();
       }).catch(err => {
         let result;
-        if (err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+        if (err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
           result = new Discovery_members_result(err);
           output.writeMessageBegin("members", Thrift.MessageType.REPLY, seqid);
         } else {
@@ -11981,7 +12149,7 @@ const DiscoveryProcessor = class DiscoveryProcessor {
     } else {
       this._handler.members(args.context, (err, result) => {
         let result_obj;
-        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
           result_obj = new Discovery_members_result((err !== null || typeof err === 'undefined') ? err : {success: result});
           output.writeMessageBegin("members", Thrift.MessageType.REPLY, seqid);
         } else {
@@ -12216,7 +12384,7 @@ const DiscoveryProcessor = class DiscoveryProcessor {
         output.flush();
       }).catch(err => {
         let result;
-        if (err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+        if (err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
           result = new Discovery_exportConceptHistory_result(err);
           output.writeMessageBegin("exportConceptHistory", Thrift.MessageType.REPLY, seqid);
         } else {
@@ -12230,7 +12398,7 @@ const DiscoveryProcessor = class DiscoveryProcessor {
     } else {
       this._handler.exportConceptHistory(args.context, (err, result) => {
         let result_obj;
-        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
           result_obj = new Discovery_exportConceptHistory_result((err !== null || typeof err === 'undefined') ? err : {success: result});
           output.writeMessageBegin("exportConceptHistory", Thrift.MessageType.REPLY, seqid);
         } else {
@@ -12513,7 +12681,7 @@ const DiscoveryProcessor = class DiscoveryProcessor {
         output.flush();
       }).catch(err => {
         let result;
-        if (err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+        if (err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
           result = new Discovery_listTokens_result(err);
           output.writeMessageBegin("listTokens", Thrift.MessageType.REPLY, seqid);
         } else {
@@ -12527,7 +12695,7 @@ const DiscoveryProcessor = class DiscoveryProcessor {
     } else {
       this._handler.listTokens(args.context, (err, result) => {
         let result_obj;
-        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
           result_obj = new Discovery_listTokens_result((err !== null || typeof err === 'undefined') ? err : {success: result});
           output.writeMessageBegin("listTokens", Thrift.MessageType.REPLY, seqid);
         } else {

@@ -882,6 +882,8 @@ class Client(Iface):
             raise result.noPeersAvailable
         if result.invalidServiceName is not None:
             raise result.invalidServiceName
+        if result.invalidArgument is not None:
+            raise result.invalidArgument
         if result.notReady is not None:
             raise result.notReady
         if result.overloaded is not None:
@@ -1426,6 +1428,8 @@ class Client(Iface):
             return result.success
         if result.notFound is not None:
             raise result.notFound
+        if result.invalidArgument is not None:
+            raise result.invalidArgument
         if result.notReady is not None:
             raise result.notReady
         if result.overloaded is not None:
@@ -1464,6 +1468,8 @@ class Client(Iface):
         iprot.readMessageEnd()
         if result.success is not None:
             return result.success
+        if result.invalidArgument is not None:
+            raise result.invalidArgument
         if result.notReady is not None:
             raise result.notReady
         if result.overloaded is not None:
@@ -1542,6 +1548,8 @@ class Client(Iface):
         iprot.readMessageEnd()
         if result.notFound is not None:
             raise result.notFound
+        if result.invalidArgument is not None:
+            raise result.invalidArgument
         if result.notReady is not None:
             raise result.notReady
         if result.overloaded is not None:
@@ -1625,6 +1633,8 @@ class Client(Iface):
         iprot.readMessageEnd()
         if result.success is not None:
             return result.success
+        if result.invalidArgument is not None:
+            raise result.invalidArgument
         if result.notReady is not None:
             raise result.notReady
         if result.overloaded is not None:
@@ -1869,6 +1879,8 @@ class Client(Iface):
         iprot.readMessageEnd()
         if result.success is not None:
             return result.success
+        if result.invalidArgument is not None:
+            raise result.invalidArgument
         if result.notReady is not None:
             raise result.notReady
         if result.overloaded is not None:
@@ -2164,6 +2176,8 @@ class Client(Iface):
         iprot.readMessageEnd()
         if result.success is not None:
             return result.success
+        if result.invalidArgument is not None:
+            raise result.invalidArgument
         if result.notReady is not None:
             raise result.notReady
         if result.overloaded is not None:
@@ -2641,6 +2655,9 @@ class Processor(Iface, TProcessor):
         except InvalidServiceName as invalidServiceName:
             msg_type = TMessageType.REPLY
             result.invalidServiceName = invalidServiceName
+        except InvalidArgument as invalidArgument:
+            msg_type = TMessageType.REPLY
+            result.invalidArgument = invalidArgument
         except NotReady as notReady:
             msg_type = TMessageType.REPLY
             result.notReady = notReady
@@ -3102,6 +3119,9 @@ class Processor(Iface, TProcessor):
         except NotFound as notFound:
             msg_type = TMessageType.REPLY
             result.notFound = notFound
+        except InvalidArgument as invalidArgument:
+            msg_type = TMessageType.REPLY
+            result.invalidArgument = invalidArgument
         except NotReady as notReady:
             msg_type = TMessageType.REPLY
             result.notReady = notReady
@@ -3134,6 +3154,9 @@ class Processor(Iface, TProcessor):
             msg_type = TMessageType.REPLY
         except TTransport.TTransportException:
             raise
+        except InvalidArgument as invalidArgument:
+            msg_type = TMessageType.REPLY
+            result.invalidArgument = invalidArgument
         except NotReady as notReady:
             msg_type = TMessageType.REPLY
             result.notReady = notReady
@@ -3204,6 +3227,9 @@ class Processor(Iface, TProcessor):
         except NotFound as notFound:
             msg_type = TMessageType.REPLY
             result.notFound = notFound
+        except InvalidArgument as invalidArgument:
+            msg_type = TMessageType.REPLY
+            result.invalidArgument = invalidArgument
         except NotReady as notReady:
             msg_type = TMessageType.REPLY
             result.notReady = notReady
@@ -3274,6 +3300,9 @@ class Processor(Iface, TProcessor):
             msg_type = TMessageType.REPLY
         except TTransport.TTransportException:
             raise
+        except InvalidArgument as invalidArgument:
+            msg_type = TMessageType.REPLY
+            result.invalidArgument = invalidArgument
         except NotReady as notReady:
             msg_type = TMessageType.REPLY
             result.notReady = notReady
@@ -3469,6 +3498,9 @@ class Processor(Iface, TProcessor):
             msg_type = TMessageType.REPLY
         except TTransport.TTransportException:
             raise
+        except InvalidArgument as invalidArgument:
+            msg_type = TMessageType.REPLY
+            result.invalidArgument = invalidArgument
         except NotReady as notReady:
             msg_type = TMessageType.REPLY
             result.notReady = notReady
@@ -3714,6 +3746,9 @@ class Processor(Iface, TProcessor):
             msg_type = TMessageType.REPLY
         except TTransport.TTransportException:
             raise
+        except InvalidArgument as invalidArgument:
+            msg_type = TMessageType.REPLY
+            result.invalidArgument = invalidArgument
         except NotReady as notReady:
             msg_type = TMessageType.REPLY
             result.notReady = notReady
@@ -5525,6 +5560,7 @@ class discover_result(object):
      - success
      - noPeersAvailable
      - invalidServiceName
+     - invalidArgument
      - notReady
      - overloaded
      - unauthorized
@@ -5533,10 +5569,11 @@ class discover_result(object):
     thrift_spec = None
 
 
-    def __init__(self, success = None, noPeersAvailable = None, invalidServiceName = None, notReady = None, overloaded = None, unauthorized = None,):
+    def __init__(self, success = None, noPeersAvailable = None, invalidServiceName = None, invalidArgument = None, notReady = None, overloaded = None, unauthorized = None,):
         self.success = success
         self.noPeersAvailable = noPeersAvailable
         self.invalidServiceName = invalidServiceName
+        self.invalidArgument = invalidArgument
         self.notReady = notReady
         self.overloaded = overloaded
         self.unauthorized = unauthorized
@@ -5564,6 +5601,11 @@ class discover_result(object):
             elif fid == 2:
                 if ftype == TType.STRUCT:
                     self.invalidServiceName = InvalidServiceName.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 6:
+                if ftype == TType.STRUCT:
+                    self.invalidArgument = InvalidArgument.read(iprot)
                 else:
                     iprot.skip(ftype)
             elif fid == 3:
@@ -5616,6 +5658,10 @@ class discover_result(object):
             oprot.writeFieldBegin('unauthorized', TType.STRUCT, 5)
             self.unauthorized.write(oprot)
             oprot.writeFieldEnd()
+        if self.invalidArgument is not None:
+            oprot.writeFieldBegin('invalidArgument', TType.STRUCT, 6)
+            self.invalidArgument.write(oprot)
+            oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
 
@@ -5640,6 +5686,7 @@ discover_result.thrift_spec = (
     (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
     (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
     (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5
+    (6, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 6
 )
 
 
@@ -7910,6 +7957,7 @@ class getOntology_result(object):
     Attributes:
      - success
      - notFound
+     - invalidArgument
      - notReady
      - overloaded
      - unauthorized
@@ -7918,9 +7966,10 @@ class getOntology_result(object):
     thrift_spec = None
 
 
-    def __init__(self, success = None, notFound = None, notReady = None, overloaded = None, unauthorized = None,):
+    def __init__(self, success = None, notFound = None, invalidArgument = None, notReady = None, overloaded = None, unauthorized = None,):
         self.success = success
         self.notFound = notFound
+        self.invalidArgument = invalidArgument
         self.notReady = notReady
         self.overloaded = overloaded
         self.unauthorized = unauthorized
@@ -7943,6 +7992,11 @@ class getOntology_result(object):
             elif fid == 1:
                 if ftype == TType.STRUCT:
                     self.notFound = NotFound.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRUCT:
+                    self.invalidArgument = InvalidArgument.read(iprot)
                 else:
                     iprot.skip(ftype)
             elif fid == 3:
@@ -7979,6 +8033,10 @@ class getOntology_result(object):
             oprot.writeFieldBegin('notFound', TType.STRUCT, 1)
             self.notFound.write(oprot)
             oprot.writeFieldEnd()
+        if self.invalidArgument is not None:
+            oprot.writeFieldBegin('invalidArgument', TType.STRUCT, 2)
+            self.invalidArgument.write(oprot)
+            oprot.writeFieldEnd()
         if self.notReady is not None:
             oprot.writeFieldBegin('notReady', TType.STRUCT, 3)
             self.notReady.write(oprot)
@@ -8011,7 +8069,7 @@ all_structs.append(getOntology_result)
 getOntology_result.thrift_spec = (
     (0, TType.STRUCT, 'success', [OntologyDocument, None], None, ),  # 0
     (1, TType.STRUCT, 'notFound', [NotFound, None], None, ),  # 1
-    None,  # 2
+    (2, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 2
     (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
     (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
     (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5
@@ -8087,6 +8145,7 @@ class listOntologies_result(object):
     """
     Attributes:
      - success
+     - invalidArgument
      - notReady
      - overloaded
      - unauthorized
@@ -8095,8 +8154,9 @@ class listOntologies_result(object):
     thrift_spec = None
 
 
-    def __init__(self, success = None, notReady = None, overloaded = None, unauthorized = None,):
+    def __init__(self, success = None, invalidArgument = None, notReady = None, overloaded = None, unauthorized = None,):
         self.success = success
+        self.invalidArgument = invalidArgument
         self.notReady = notReady
         self.overloaded = overloaded
         self.unauthorized = unauthorized
@@ -8119,6 +8179,11 @@ class listOntologies_result(object):
                         _elem682.read(iprot)
                         self.success.append(_elem682)
                     iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRUCT:
+                    self.invalidArgument = InvalidArgument.read(iprot)
                 else:
                     iprot.skip(ftype)
             elif fid == 3:
@@ -8154,6 +8219,10 @@ class listOntologies_result(object):
                 iter683.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
+        if self.invalidArgument is not None:
+            oprot.writeFieldBegin('invalidArgument', TType.STRUCT, 2)
+            self.invalidArgument.write(oprot)
+            oprot.writeFieldEnd()
         if self.notReady is not None:
             oprot.writeFieldBegin('notReady', TType.STRUCT, 3)
             self.notReady.write(oprot)
@@ -8186,7 +8255,7 @@ all_structs.append(listOntologies_result)
 listOntologies_result.thrift_spec = (
     (0, TType.LIST, 'success', (TType.STRUCT, [OntologyInfo, None], False), None, ),  # 0
     None,  # 1
-    None,  # 2
+    (2, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 2
     (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
     (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
     (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5
@@ -8444,6 +8513,7 @@ class removeOntology_result(object):
     """
     Attributes:
      - notFound
+     - invalidArgument
      - notReady
      - overloaded
      - unauthorized
@@ -8452,8 +8522,9 @@ class removeOntology_result(object):
     thrift_spec = None
 
 
-    def __init__(self, notFound = None, notReady = None, overloaded = None, unauthorized = None,):
+    def __init__(self, notFound = None, invalidArgument = None, notReady = None, overloaded = None, unauthorized = None,):
         self.notFound = notFound
+        self.invalidArgument = invalidArgument
         self.notReady = notReady
         self.overloaded = overloaded
         self.unauthorized = unauthorized
@@ -8470,6 +8541,11 @@ class removeOntology_result(object):
             if fid == 1:
                 if ftype == TType.STRUCT:
                     self.notFound = NotFound.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRUCT:
+                    self.invalidArgument = InvalidArgument.read(iprot)
                 else:
                     iprot.skip(ftype)
             elif fid == 3:
@@ -8501,6 +8577,10 @@ class removeOntology_result(object):
         if self.notFound is not None:
             oprot.writeFieldBegin('notFound', TType.STRUCT, 1)
             self.notFound.write(oprot)
+            oprot.writeFieldEnd()
+        if self.invalidArgument is not None:
+            oprot.writeFieldBegin('invalidArgument', TType.STRUCT, 2)
+            self.invalidArgument.write(oprot)
             oprot.writeFieldEnd()
         if self.notReady is not None:
             oprot.writeFieldBegin('notReady', TType.STRUCT, 3)
@@ -8534,7 +8614,7 @@ all_structs.append(removeOntology_result)
 removeOntology_result.thrift_spec = (
     None,  # 0
     (1, TType.STRUCT, 'notFound', [NotFound, None], None, ),  # 1
-    None,  # 2
+    (2, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 2
     (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
     (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
     (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5
@@ -8801,6 +8881,7 @@ class members_result(object):
     """
     Attributes:
      - success
+     - invalidArgument
      - notReady
      - overloaded
      - unauthorized
@@ -8809,8 +8890,9 @@ class members_result(object):
     thrift_spec = None
 
 
-    def __init__(self, success = None, notReady = None, overloaded = None, unauthorized = None,):
+    def __init__(self, success = None, invalidArgument = None, notReady = None, overloaded = None, unauthorized = None,):
         self.success = success
+        self.invalidArgument = invalidArgument
         self.notReady = notReady
         self.overloaded = overloaded
         self.unauthorized = unauthorized
@@ -8833,6 +8915,11 @@ class members_result(object):
                         _elem689.read(iprot)
                         self.success.append(_elem689)
                     iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRUCT:
+                    self.invalidArgument = InvalidArgument.read(iprot)
                 else:
                     iprot.skip(ftype)
             elif fid == 3:
@@ -8868,6 +8955,10 @@ class members_result(object):
                 iter690.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
+        if self.invalidArgument is not None:
+            oprot.writeFieldBegin('invalidArgument', TType.STRUCT, 2)
+            self.invalidArgument.write(oprot)
+            oprot.writeFieldEnd()
         if self.notReady is not None:
             oprot.writeFieldBegin('notReady', TType.STRUCT, 3)
             self.notReady.write(oprot)
@@ -8900,7 +8991,7 @@ all_structs.append(members_result)
 members_result.thrift_spec = (
     (0, TType.LIST, 'success', (TType.STRUCT, [MemberInfo, None], False), None, ),  # 0
     None,  # 1
-    None,  # 2
+    (2, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 2
     (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
     (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
     (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5
@@ -9845,6 +9936,7 @@ class exportConceptHistory_result(object):
     """
     Attributes:
      - success
+     - invalidArgument
      - notReady
      - overloaded
      - unauthorized
@@ -9853,8 +9945,9 @@ class exportConceptHistory_result(object):
     thrift_spec = None
 
 
-    def __init__(self, success = None, notReady = None, overloaded = None, unauthorized = None,):
+    def __init__(self, success = None, invalidArgument = None, notReady = None, overloaded = None, unauthorized = None,):
         self.success = success
+        self.invalidArgument = invalidArgument
         self.notReady = notReady
         self.overloaded = overloaded
         self.unauthorized = unauthorized
@@ -9871,6 +9964,11 @@ class exportConceptHistory_result(object):
             if fid == 0:
                 if ftype == TType.STRING:
                     self.success = iprot.readBinary()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRUCT:
+                    self.invalidArgument = InvalidArgument.read(iprot)
                 else:
                     iprot.skip(ftype)
             elif fid == 3:
@@ -9902,6 +10000,10 @@ class exportConceptHistory_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.STRING, 0)
             oprot.writeBinary(self.success)
+            oprot.writeFieldEnd()
+        if self.invalidArgument is not None:
+            oprot.writeFieldBegin('invalidArgument', TType.STRUCT, 2)
+            self.invalidArgument.write(oprot)
             oprot.writeFieldEnd()
         if self.notReady is not None:
             oprot.writeFieldBegin('notReady', TType.STRUCT, 3)
@@ -9935,7 +10037,7 @@ all_structs.append(exportConceptHistory_result)
 exportConceptHistory_result.thrift_spec = (
     (0, TType.STRING, 'success', 'BINARY', None, ),  # 0
     None,  # 1
-    None,  # 2
+    (2, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 2
     (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
     (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
     (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5
@@ -11127,6 +11229,7 @@ class listTokens_result(object):
     """
     Attributes:
      - success
+     - invalidArgument
      - notReady
      - overloaded
      - unauthorized
@@ -11135,8 +11238,9 @@ class listTokens_result(object):
     thrift_spec = None
 
 
-    def __init__(self, success = None, notReady = None, overloaded = None, unauthorized = None,):
+    def __init__(self, success = None, invalidArgument = None, notReady = None, overloaded = None, unauthorized = None,):
         self.success = success
+        self.invalidArgument = invalidArgument
         self.notReady = notReady
         self.overloaded = overloaded
         self.unauthorized = unauthorized
@@ -11159,6 +11263,11 @@ class listTokens_result(object):
                         _elem724.read(iprot)
                         self.success.append(_elem724)
                     iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRUCT:
+                    self.invalidArgument = InvalidArgument.read(iprot)
                 else:
                     iprot.skip(ftype)
             elif fid == 3:
@@ -11194,6 +11303,10 @@ class listTokens_result(object):
                 iter725.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
+        if self.invalidArgument is not None:
+            oprot.writeFieldBegin('invalidArgument', TType.STRUCT, 2)
+            self.invalidArgument.write(oprot)
+            oprot.writeFieldEnd()
         if self.notReady is not None:
             oprot.writeFieldBegin('notReady', TType.STRUCT, 3)
             self.notReady.write(oprot)
@@ -11226,7 +11339,7 @@ all_structs.append(listTokens_result)
 listTokens_result.thrift_spec = (
     (0, TType.LIST, 'success', (TType.STRUCT, [TokenInfo, None], False), None, ),  # 0
     None,  # 1
-    None,  # 2
+    (2, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 2
     (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
     (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
     (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5

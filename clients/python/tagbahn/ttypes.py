@@ -9595,7 +9595,7 @@ class OntologyQuery(object):
     Attributes:
      - iri
      - acceptEncoding: For getOntology: `gzip` if the caller accepts it. Required for a document that exceeds a frame uncompressed.
-     - force: For removeOntology: as in `PutOntologyQuery`, but the refusal is an Overloaded with the signal STOP.
+     - force: For removeOntology: as in `PutOntologyQuery`.
      - context
 
     """

@@ -1104,7 +1104,7 @@ struct OntologyQuery {
   1: required string iri
   /** For getOntology: `gzip` if the caller accepts it. Required for a document that exceeds a frame uncompressed. */
   2: optional string acceptEncoding
-  /** For removeOntology: as in `PutOntologyQuery`, but the refusal is an Overloaded with the signal STOP. */
+  /** For removeOntology: as in `PutOntologyQuery`. */
   3: optional bool force
   10: optional CallContext context
 }
@@ -1422,7 +1422,7 @@ service Discovery {
 
   /** (H) Returns the live instances of a service. */
   DiscoveryResult discover(1: required DiscoveryQuery query)
-    throws (1: NoPeersAvailable noPeersAvailable, 2: InvalidServiceName invalidServiceName,
+    throws (1: NoPeersAvailable noPeersAvailable, 2: InvalidServiceName invalidServiceName, 6: InvalidArgument invalidArgument,
             3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   /** Lists services with their numbers of instances by health. Plain tags are not services. */
@@ -1479,16 +1479,16 @@ service Discovery {
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   OntologyDocument getOntology(1: required OntologyQuery query)
-    throws (1: NotFound notFound, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+    throws (1: NotFound notFound, 2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   list<OntologyInfo> listOntologies(1: CallContext context)
-    throws (3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   ConceptList concepts(1: required ConceptSearch query)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   void removeOntology(1: required OntologyQuery query)
-    throws (1: NotFound notFound, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+    throws (1: NotFound notFound, 2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   /**
    * Uploads or removes an ontology, and reports the impact. It is a method of its own, because a node that does not know
@@ -1499,7 +1499,7 @@ service Discovery {
             5: Unauthorized unauthorized)
 
   list<MemberInfo> members(1: CallContext context)
-    throws (3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   /** Returns the ids of the nodes that own a tag, first owner first. */
   list<string> owners(1: required string tag, 2: CallContext context)
@@ -1522,7 +1522,7 @@ service Discovery {
 
   /** Returns what changed concepts last meant, as opaque bytes. Requires an unrestricted token with every scope. */
   binary exportConceptHistory(1: CallContext context)
-    throws (3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   /**
    * Adds an exported history to that of each reachable node, and returns the ids of the nodes that did not take it. Requires an
@@ -1554,7 +1554,7 @@ service Discovery {
 
   /** Lists all tokens, without their secrets. */
   list<TokenInfo> listTokens(1: CallContext context)
-    throws (3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   /**
    * Revokes a token: immediately on this node, and on the others within about a second. Returns the ids of the nodes

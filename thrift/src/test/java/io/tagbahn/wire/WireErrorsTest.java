@@ -62,7 +62,7 @@ class WireErrorsTest {
     void errorThatAMethodDoesNotDeclareHasNoPlaceInItsResult() {
         assertThat(WireErrors.fail(new Discovery.status_result(), new NotFound("nothing")))
                 .isEmpty();
-        assertThat(WireErrors.fail(new Discovery.discover_result(), new InvalidArgument("serviceName", "bad")))
+        assertThat(WireErrors.fail(new Discovery.discover_result(), new NotFound("nothing")))
                 .isEmpty();
     }
 

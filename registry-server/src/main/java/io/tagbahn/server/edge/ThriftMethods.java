@@ -3,12 +3,14 @@ package io.tagbahn.server.edge;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
+import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
@@ -66,8 +68,8 @@ public final class ThriftMethods {
     /**
      * Starts a call and stores its outcome in the result.
      *
-     * <p>A registry error that the method does not declare is sent as {@link Overloaded} with the signal STOP, if the
-     * method declares that. Any other failure is left to the transport, which reports an internal error.
+     * <p>A registry error that the method does not declare is sent as {@link InvalidArgument} if the request caused it, and
+     * otherwise as {@link Overloaded} with the signal STOP. Any other failure is left to the transport, which reports an internal error.
      */
     private static <A, V, F extends TFieldIdEnum, R extends TBase<R, F>> CompletionStage<R> execute(
             BiFunction<A, RpcCall, CompletionStage<V>> handler,
@@ -105,18 +107,29 @@ public final class ThriftMethods {
     }
 
     private static <F extends TFieldIdEnum, R extends TBase<R, F>> R failed(R result, RegistryException error) {
-        return WireErrors.fail(result, declarable(error))
-                // An unknown namespace is the only NotFound of a method that does not declare it.
-                .or(() -> error instanceof NotFound
-                        ? WireErrors.fail(
-                                result,
-                                new InvalidArgument("context.ns", String.valueOf(error.getMessage()))
-                                        .withCausesOf(error))
-                        : Optional.empty())
-                .or(() -> WireErrors.fail(
-                        result,
-                        new Overloaded(String.valueOf(error.getMessage()), Signal.STOP, Optional.empty())
-                                .withCausesOf(error)))
-                .orElseThrow(() -> error);
+        Optional<R> declared =
+                error instanceof InvalidArgument ? Optional.empty() : WireErrors.fail(result, declarable(error));
+        if (declared.isPresent()) {
+            return result;
+        }
+        Optional<R> invalid = asInvalidArgument(error).flatMap(argument -> WireErrors.fail(result, argument));
+        if (invalid.isPresent() && !WireErrors.needsBothErrors(result)) {
+            return result;
+        }
+        Overloaded stop = new Overloaded(String.valueOf(error.getMessage()), Signal.STOP, Optional.empty());
+        return WireErrors.fail(result, stop.withCausesOf(error)).orElseThrow(() -> error);
+    }
+
+    /** Returns empty unless the request caused the error. */
+    private static Optional<RegistryException> asInvalidArgument(RegistryException error) {
+        String message = String.valueOf(error.getMessage());
+        return switch (error) {
+            case InvalidArgument _ -> Optional.of(error);
+            // An unknown namespace is the only NotFound of a method that does not declare it.
+            case NotFound _ -> Optional.of(new InvalidArgument("context.ns", message).withCausesOf(error));
+            case InvalidServiceName _ -> Optional.of(new InvalidArgument("serviceName", message));
+            case StaleGeneration _ -> Optional.of(new InvalidArgument("generation", message));
+            default -> Optional.empty();
+        };
     }
 }
