@@ -4,6 +4,7 @@ package io.tagbahn.router;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.RegistryInventory;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.calls.CallerConfig;
 import io.tagbahn.client.internal.calls.DeclaredSelection;
@@ -16,6 +17,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.ServicesQuery;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
@@ -23,7 +25,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -55,6 +60,8 @@ final class TargetCache implements AutoCloseable {
     /** Short, because a former selection may hold a copy. Each listener replaces its routes in its own time, so it is not zero. */
     static final Duration SELECTION_IDLE_MAX = Duration.ofSeconds(5);
 
+    private static final ServicesQuery ONE_SERVICE = new ServicesQuery("", "name", OptionalInt.of(1), Optional.empty());
+
     private static final Logger log = LoggerFactory.getLogger(TargetCache.class);
 
     private record Key(Protocol protocol, Destination destination) {
@@ -73,6 +80,9 @@ final class TargetCache implements AutoCloseable {
         private final AtomicInteger calls = new AtomicInteger();
         private volatile long usedNanos;
         private volatile @Nullable Instance sample;
+
+        /** The latest check of {@link TargetCache#isOnlyIsolated}. Guarded by the cache. */
+        private CompletableFuture<Boolean> isolation = CompletableFuture.completedFuture(false);
 
         private Entry(String name, Relay relay, TargetMeters meters, Demand demand, long nowNanos) {
             this.demand = demand;
@@ -238,9 +248,7 @@ final class TargetCache implements AutoCloseable {
         }
         DeclaredSelection selection = destination.selection().get();
         SemanticCopy copy = copies.computeIfAbsent(
-                destination.copyKey().orElseThrow(),
-                key -> SemanticCopy.of(
-                        key.namespace().map(registry::inNamespace).orElse(registry), selection.reasoning()));
+                destination.copyKey().orElseThrow(), key -> SemanticCopy.of(clientOf(key), selection.reasoning()));
         return Relay.of(copy.engine(), selection, config, protocol.speaks(), timer);
     }
 
@@ -260,8 +268,10 @@ final class TargetCache implements AutoCloseable {
                     throw new InvalidArgument(entry.name, String.valueOf(error.getMessage()));
                 }
                 // A registry that has just restarted may lack the hosts that the old routes still retain.
-                boolean isLoaded =
-                        entry.relay.isListed() && (entry.relay.hostCount() > 0 || !entry.relay.mayBeIncomplete());
+                boolean isLoaded = entry.relay.isListed()
+                        && (entry.relay.hostCount() > 0
+                                || !entry.relay.mayBeIncomplete()
+                                || (error == null && isOnlyIsolated(key, entry)));
                 if (isLoaded && entry.relay.hostCount() == 0) {
                     requireKnownTerms(key, entry);
                 }
@@ -269,6 +279,32 @@ final class TargetCache implements AutoCloseable {
             }
         }
         return isReady;
+    }
+
+    /**
+     * Returns whether the registry has said that its results are incomplete only because nodes are cut off, and asks it otherwise.
+     * That lasts for as long as a node is down, so a reload does not wait for its end.
+     */
+    private synchronized boolean isOnlyIsolated(Key key, Entry entry) {
+        if (entry.isolation.getNow(false)) {
+            return true;
+        }
+        if (entry.isolation.isDone()) {
+            RegistryInventory inventory =
+                    clientOf(key.destination().copyKey().orElseThrow()).inventory();
+            entry.isolation = inventory
+                    .servicesAsync(ONE_SERVICE)
+                    .thenCombine(
+                            inventory.ignoringIsolation().servicesAsync(ONE_SERVICE),
+                            (marked, unmarked) -> marked.mayBeIncomplete() && !unmarked.mayBeIncomplete())
+                    .exceptionally(_ -> false)
+                    .toCompletableFuture();
+        }
+        return false;
+    }
+
+    private RegistryClient clientOf(Destination.CopyKey key) {
+        return key.namespace().map(registry::inNamespace).orElse(registry);
     }
 
     /** An empty selection with an unknown term is probably misspelt, and would fail every request of its route. */

@@ -67,6 +67,7 @@ final class IsolatedNodeTest {
 
             await().atMost(PATIENCE).until(() -> mark(web).isEmpty());
             assertThat(web.get("/eureka/apps").response().headers().map()).doesNotContainKey("tagbahn-degraded");
+            assertThat(web.get("/v1/sd").response().headers().map()).doesNotContainKey("tagbahn-degraded");
         }
     }
 
@@ -75,10 +76,22 @@ final class IsolatedNodeTest {
         assertThat(mark(web)).isEqualTo("INCOMPLETE");
         assertThat(web.get(CARDS).response().body()).contains("cards-1");
         assertThat(web.get("/v1/services/wallet/instances").response().body()).contains("cluster.lost-nodes");
-        for (String path : List.of("/v1/catalog/services", "/v1/health/service/cards", "/eureka/apps")) {
+        for (String path : List.of(
+                "/v1/catalog/services",
+                "/v1/health/service/cards",
+                "/eureka/apps",
+                "/v1/sd",
+                "/v1/sd?service=cards",
+                "/v1/sd?tag=urn:x:card",
+                "/v1/sd?concept=urn:x:card")) {
             TestingWeb.Answer listing = web.get(path);
             assertThat(listing.response().body()).as(path).containsIgnoringCase("cards");
             assertThat(listing.header("tagbahn-degraded-reason")).as(path).isEqualTo("INCOMPLETE");
+        }
+        for (String filter : List.of("service=wallet", "tag=urn:x:wallet", "concept=urn:x:wallet", "status=draining")) {
+            TestingWeb.Answer none = web.get("/v1/sd?" + filter);
+            assertThat(none.response().body()).as(filter).isEqualToIgnoringWhitespace("[]");
+            assertThat(none.header("tagbahn-degraded-reason")).as(filter).isEqualTo("INCOMPLETE");
         }
         assertThat(web.get("/eureka/apps/WALLET").status()).isEqualTo(503);
         TestingWeb.Answer empty = web.get("/v1/health/service/wallet");

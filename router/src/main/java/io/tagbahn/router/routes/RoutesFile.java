@@ -45,6 +45,7 @@ public final class RoutesFile implements AutoCloseable {
     }
 
     private static final Duration POLL = Duration.ofMillis(250);
+    private static final int POLLS_UNTIL_WARNING = 20;
     private static final Logger log = LoggerFactory.getLogger(RoutesFile.class);
 
     private final Path file;
@@ -54,6 +55,7 @@ public final class RoutesFile implements AutoCloseable {
     private final ThreadScheduler timer = new ThreadScheduler("router-routes", ThreadScheduler.OnClose.DISCARD);
     private Version newest;
     private Stage stage = Stage.DONE;
+    private long preparingPolls;
 
     private RoutesFile(Path file, Dispatcher dispatcher, Table table) {
         this.file = file;
@@ -132,7 +134,13 @@ public final class RoutesFile implements AutoCloseable {
             log.info("reloaded {}; routes: {}", file, newest.routes().size());
         } else if (stage == Stage.READ) {
             stage = Stage.PREPARING;
+            preparingPolls = 0;
             log.info("keeping the old routes until the new selections of {} have their hosts", file);
+        } else if (++preparingPolls == POLLS_UNTIL_WARNING) {
+            log.warn(
+                    "still keeping the old routes: a new selection of {} has no hosts yet, and the registry is"
+                            + " unavailable or may lack some. The change applies as soon as that ends",
+                    file);
         }
     }
 

@@ -13,6 +13,8 @@ import io.tagbahn.model.Where;
 import io.tagbahn.server.edge.http.Problems;
 import io.tagbahn.server.limits.ResponseMemory;
 import io.tagbahn.server.listing.RegistrationView;
+import io.tagbahn.server.protocol.IsolationMarking;
+import io.tagbahn.server.service.Services;
 import io.tagbahn.server.service.lookup.DiscoverResult;
 import io.tagbahn.server.service.lookup.DiscoveryService;
 import io.tagbahn.server.service.lookup.PeersByTag;
@@ -43,10 +45,12 @@ final class InstanceSearch {
 
     private final DiscoveryService discovery;
     private final RegistrationsService registrations;
+    private final IsolationMarking marking;
 
-    InstanceSearch(DiscoveryService discovery, RegistrationsService registrations) {
-        this.discovery = discovery;
-        this.registrations = registrations;
+    InstanceSearch(Services services, IsolationMarking marking) {
+        this.discovery = services.discovery().with(marking);
+        this.registrations = services.registrations();
+        this.marking = marking;
     }
 
     CompletionStage<DiscoverResult> all(InstanceStatus status, CallContext context) {
@@ -153,7 +157,7 @@ final class InstanceSearch {
             collector.accept(each);
         };
         return registrations
-                .forEach(new InstanceSelector(service, Optional.of(status), false), bounded, context)
+                .forEach(new InstanceSelector(service, Optional.of(status), false), marking, bounded, context)
                 .whenComplete((degraded, error) -> memory.close());
     }
 }

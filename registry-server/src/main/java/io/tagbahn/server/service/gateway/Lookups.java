@@ -17,6 +17,7 @@ import io.tagbahn.server.cache.ReadMode;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.EntryPage;
 import io.tagbahn.server.cluster.read.LookupResult;
+import io.tagbahn.server.cluster.view.Isolation;
 import io.tagbahn.server.inference.Fallback;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.inference.PatternLookupResult;
@@ -24,6 +25,7 @@ import io.tagbahn.server.inference.QueryPlan;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.listing.NamesCursor;
 import io.tagbahn.server.listing.PageBuilder;
+import io.tagbahn.server.protocol.IsolationMarking;
 import io.tagbahn.server.protocol.RestoredLeases;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
@@ -50,13 +52,28 @@ public final class Lookups {
     private final CallContext context;
     private final Visibility visibility;
     private final RestoredLeases restored;
+    private final IsolationMarking marking;
 
     Lookups(RequestGuard guard, Principal caller, CallContext context) {
+        this(guard, caller, context, IsolationMarking.MARKED);
+    }
+
+    private Lookups(RequestGuard guard, Principal caller, CallContext context, IsolationMarking marking) {
+        this.marking = marking;
         this.guard = guard;
         this.caller = caller;
         this.context = context;
         this.visibility = guard.lookupVisibility(caller, context);
         this.restored = guard.data().store().restored().all();
+    }
+
+    /** Returns a view in which the results of lookups are marked in this way. */
+    public Lookups with(IsolationMarking newMarking) {
+        return newMarking == marking ? this : new Lookups(guard, caller, context, newMarking);
+    }
+
+    private Isolation isolation() {
+        return marking == IsolationMarking.MARKED ? cluster().isolation() : Isolation.NONE;
     }
 
     /** Returns true if {@link #findLocally} gives the whole result of a lookup. */
@@ -103,7 +120,7 @@ public final class Lookups {
                                 .cache()
                                 .find(scope.namespace(), entries, ReadMode.of(context), deadlineNanos)
                                 .thenApply(found -> scope.visible(entries, found)))
-                .thenApply(found -> found.marked(cluster().isolation()));
+                .thenApply(found -> found.marked(isolation()));
     }
 
     /** Like {@link #find}, for a caller that keeps only the instances that have all the entries and meet the conditions. */
@@ -115,7 +132,7 @@ public final class Lookups {
                                 .inference()
                                 .in(ReadMode.of(context))
                                 .findTogether(entries, scope, deadlineNanos))
-                .thenApply(found -> found.marked(cluster().isolation()));
+                .thenApply(found -> found.marked(isolation()));
     }
 
     /**
@@ -133,7 +150,7 @@ public final class Lookups {
                                 .match(query, selector, scope, deadlineNanos))
                 .thenApply(found -> {
                     check.accept(found);
-                    return found.marked(cluster().isolation());
+                    return found.marked(isolation());
                 });
     }
 
@@ -150,7 +167,7 @@ public final class Lookups {
                                 .inference()
                                 .in(ReadMode.of(context))
                                 .query(query, scope, deadlineNanos))
-                .thenApply(found -> found.marked(cluster().isolation()).result());
+                .thenApply(found -> found.marked(isolation()).result());
     }
 
     /** Returns the ids of the nodes that own an entry, primary first. */

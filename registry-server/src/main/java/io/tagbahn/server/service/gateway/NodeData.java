@@ -143,4 +143,9 @@ public final class NodeData {
     public long hybridMillis() {
         return cluster().hybridClock().millis();
     }
+
+    /** Returns true while some nodes are cut off from others. */
+    public boolean isIsolated() {
+        return !cluster().isolation().isNone();
+    }
 }

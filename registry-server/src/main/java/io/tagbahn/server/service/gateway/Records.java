@@ -103,7 +103,7 @@ public final class Records {
         this.caller = caller;
     }
 
-    /** Returns a view in which {@link #page} and the counts of services are marked in this way. */
+    /** Returns a view in which {@link #page}, {@link #forEach} and the counts of services are marked in this way. */
     public Records with(IsolationMarking newMarking) {
         return new Records(guard, caller, context, newMarking);
     }
@@ -124,8 +124,7 @@ public final class Records {
                         RegistrationsCursor.parse(caller.namespace(), text).position())
                 .orElse(ScanCursor.START);
         record(selector);
-        return new RegistrationReader((start, limit, untilNanos) ->
-                        cluster().select(caller.namespace(), selector, marking, start, limit, untilNanos))
+        return readerOf(selector)
                 .page(guard.visibility(caller), from, size, deadlineNanos)
                 .thenApply(page -> new RegistrationsPage(
                         page.registrations().stream().map(this::withLastContact).toList(),
@@ -133,12 +132,17 @@ public final class Records {
                         page.degradedReason()));
     }
 
+    private RegistrationReader readerOf(InstanceSelector selector) {
+        return new RegistrationReader((start, limit, untilNanos) ->
+                cluster().select(caller.namespace(), selector, marking, start, limit, untilNanos));
+    }
+
     /** Passes the selected registrations to a visitor, one at a time. */
     public CompletionStage<DegradedReason> forEach(
             InstanceSelector selector, Consumer<RegistrationView> visitor, long deadlineNanos) {
         record(selector);
         TokenVisibility visibility = guard.visibility(caller);
-        return RegistrationReader.of(this::cluster, caller.namespace(), selector)
+        return readerOf(selector)
                 .forEach(view -> visibility.visible(view).ifPresent(visitor), Runnable::run, deadlineNanos);
     }
 

@@ -22,6 +22,7 @@ import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.inference.Fallback;
 import io.tagbahn.server.limits.ServiceLimits;
+import io.tagbahn.server.protocol.IsolationMarking;
 import io.tagbahn.server.service.gateway.Gateway;
 import io.tagbahn.server.service.gateway.Lookups;
 import io.tagbahn.server.service.gateway.RequestGuard;
@@ -52,9 +53,26 @@ public final class DiscoveryService {
 
     private final ServiceLimits limits;
 
+    private final IsolationMarking marking;
+
     public DiscoveryService(RequestGuard guard, ServiceLimits limits) {
+        this(guard, limits, IsolationMarking.MARKED);
+    }
+
+    private DiscoveryService(RequestGuard guard, ServiceLimits limits, IsolationMarking marking) {
         this.guard = guard;
         this.limits = limits;
+        this.marking = marking;
+    }
+
+    /** Returns a view in which the results of lookups are marked in this way. */
+    public DiscoveryService with(IsolationMarking newMarking) {
+        return new DiscoveryService(guard, limits, newMarking);
+    }
+
+    /** Returns true while nodes are cut off, so that results may lack their registrations. */
+    public boolean isIsolated() {
+        return guard.data().isIsolated();
     }
 
     /**
@@ -77,7 +95,8 @@ public final class DiscoveryService {
             List<InstanceView> peers = lookups.findLocally(name);
             return completed(toDiscoverResult(name, peers, lookups.localReason(List.of(peers)), Optional.empty()));
         }
-        return lookups.find(List.of(name), LookupResult::isEmpty, deadlineNanos)
+        return lookups.with(marking)
+                .find(List.of(name), LookupResult::isEmpty, deadlineNanos)
                 .thenApply(found -> toDiscoverResult(name, found.peers().get(0), found.degradedReason(), found.gap()));
     }
 
@@ -136,7 +155,8 @@ public final class DiscoveryService {
             return completed(
                     toDiscoverResult(names.get(0), peers, lookups.localReason(List.of(peers)), Optional.empty()));
         }
-        return lookups.find(
+        return lookups.with(marking)
+                .find(
                         names,
                         found -> selectByService(names, found.where(wanted).peers()::get)
                                 .isEmpty(),
@@ -203,7 +223,7 @@ public final class DiscoveryService {
                     RecordedQuery.of(entries, wanted),
                     lookups -> lookups.isLocal()
                             ? completed(lookUpLocally(tags, entries, lookups))
-                            : byTag(tags, lookups.find(entries, Fallback.lacking(wanted), deadlineNanos)),
+                            : byTag(tags, lookups.with(marking).find(entries, Fallback.lacking(wanted), deadlineNanos)),
                     found -> found.peers().values().stream()
                             .flatMap(List::stream)
                             .map(InstanceView::instance));
@@ -226,7 +246,7 @@ public final class DiscoveryService {
                     entries.stream().limit(Where.CONDITIONS_MAX).map(Tag::parse).toList());
             return gateway.lookUp(
                     new RecordedQuery.Service(service, false, selector),
-                    lookups -> byTag(tags, lookups.findTogether(entries, wanted, deadlineNanos)),
+                    lookups -> byTag(tags, lookups.with(marking).findTogether(entries, wanted, deadlineNanos)),
                     found -> withAll(tags, found).filter(wanted::accepts));
         });
     }

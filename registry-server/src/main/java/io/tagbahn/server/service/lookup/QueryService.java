@@ -17,6 +17,7 @@ import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.inference.PatternLookupResult;
+import io.tagbahn.server.protocol.IsolationMarking;
 import io.tagbahn.server.service.gateway.Lookups;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.store.InstanceView;
@@ -33,9 +34,20 @@ import java.util.stream.Stream;
 public final class QueryService {
 
     private final RequestGuard guard;
+    private final IsolationMarking marking;
 
     public QueryService(RequestGuard guard) {
+        this(guard, IsolationMarking.MARKED);
+    }
+
+    private QueryService(RequestGuard guard, IsolationMarking marking) {
         this.guard = guard;
+        this.marking = marking;
+    }
+
+    /** Returns a view in which the results of queries are marked in this way. */
+    public QueryService with(IsolationMarking newMarking) {
+        return new QueryService(guard, newMarking);
     }
 
     /** Returns the live instances that match a query, best first. */
@@ -45,7 +57,7 @@ public final class QueryService {
                 Permissions.readQuery(query),
                 (deadlineNanos, gateway) -> gateway.lookUp(
                         new RecordedQuery.Compound(query),
-                        lookups -> lookups.query(query, deadlineNanos),
+                        lookups -> lookups.with(marking).query(query, deadlineNanos),
                         found -> found.instances().stream().map(RankedInstance::instance)));
     }
 
@@ -134,7 +146,8 @@ public final class QueryService {
                         closure -> closure.concepts().find(query.pattern().spelling()));
             }
         };
-        return lookups.match(query, selector, checkPrefix.andThen(check), deadlineNanos)
+        return lookups.with(marking)
+                .match(query, selector, checkPrefix.andThen(check), deadlineNanos)
                 .thenApply(found -> sortByDistance(found, near));
     }
 

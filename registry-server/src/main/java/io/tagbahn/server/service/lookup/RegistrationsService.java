@@ -139,12 +139,15 @@ public final class RegistrationsService {
      * @param visitor must not block; it can end the scan by throwing
      */
     public CompletionStage<DegradedReason> forEach(
-            InstanceSelector selector, Consumer<RegistrationView> visitor, CallContext context) {
+            InstanceSelector selector,
+            IsolationMarking marking,
+            Consumer<RegistrationView> visitor,
+            CallContext context) {
         return guard.admit(
                 context,
                 Permissions.READ,
                 Records.ALL_PAGES_TIMEOUT,
-                (deadlineNanos, gateway) -> gateway.records().forEach(selector, visitor, deadlineNanos));
+                (deadlineNanos, gateway) -> gateway.records().with(marking).forEach(selector, visitor, deadlineNanos));
     }
 
     /**
