@@ -13,6 +13,7 @@ import io.tagbahn.semantics.internal.rules.PredicateSet;
 import io.tagbahn.semantics.internal.sparql.BoundValues;
 import io.tagbahn.semantics.internal.sparql.CheckedQuery;
 import io.tagbahn.semantics.internal.sparql.ProviderQuery;
+import io.tagbahn.semantics.internal.sparql.RequiredPatterns;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.Sha256;
 import io.tagbahn.text.TextFile;
@@ -24,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -225,6 +227,27 @@ public final class SparqlSelector implements HostQuery {
         return query.unboundVariable(values.keySet())
                 .map(variable -> with(variable, BigDecimal.ONE).withPlaceholders())
                 .orElse(this);
+    }
+
+    /**
+     * Returns a selector of the providers that have the statements which every row needs, whatever the missing values. It is
+     * empty if the query needs no statement about its providers. Bound literals are left out, because its text is not private.
+     *
+     * @hidden
+     */
+    @Internal
+    public Optional<SparqlSelector> candidates() {
+        try {
+            return RequiredPatterns.queryOf(text, values)
+                    .map(wider -> new SparqlSelector(
+                            "candidates of " + name(),
+                            wider,
+                            new ProviderQuery(wider),
+                            new TreeMap<>(),
+                            /* hasTies= */ false));
+        } catch (InvalidArgument _) {
+            return Optional.empty(); // expanded unions can exceed the limits of a query
+        }
     }
 
     private SparqlSelector bind(String variable, Supplier<Term> value) {

@@ -27,6 +27,22 @@ public record Destination(CallTarget target, Optional<DeclaredSelection> selecti
         return selection.map(each -> new CopyKey(namespace, each.reasonerId()));
     }
 
+    /** Returns whether each request completes the selection with its own values. */
+    public boolean takesValues() {
+        return selection.isPresent() && selection.get().takesValues();
+    }
+
+    /** See {@link DeclaredSelection#candidates}. */
+    public Optional<Destination> candidates() {
+        return selection
+                .flatMap(DeclaredSelection::candidates)
+                .map(wider -> new Destination(
+                        target instanceof CallTarget.Namespaced other
+                                ? new CallTarget.Namespaced(other.namespace(), wider.target())
+                                : wider.target(),
+                        Optional.of(wider)));
+    }
+
     /** Returns the name in metrics and logs. A service has its plain name, and different destinations differ. */
     String label() {
         if (target instanceof CallTarget.Namespaced namespaced) {

@@ -63,6 +63,8 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     private final RoutedCall call;
     private final InterimResponses interim;
     private final long openedNanos;
+    private CacheKeys cacheKeys = CacheKeys.NONE;
+    private boolean isPreflightForValues;
     private @Nullable Routed routed;
     private @Nullable CompletableFuture<?> relayed;
     private @Nullable Attempt current;
@@ -157,7 +159,11 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
 
     private void route(RequestHead head) {
         interim.readExpectation(head);
-        Route route = loop.routes.find(head, request);
+        Route route = loop.routes.find(head, request, keys -> cacheKeys = keys);
+        if (CrossOrigin.isPreflight(request)) {
+            isPreflightForValues = route.destination().takesValues() && CrossOrigin.removeValuesFrom(request.headers());
+            route = CrossOrigin.routeOfPreflight(route, head.target());
+        }
         SparqlSelector values = RequestValues.of(route, head.target(), request.headers());
         loop.headers.forward(request, head, route, guard.peer());
         ProxyHeaders.propagateTrace(request.headers(), call.traceParent());
@@ -195,6 +201,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
 
     void beginOwnResponse(int ownStatus) {
         status = ownStatus;
+        cacheKeys.addTo(request.response().headers());
         announceClose();
     }
 
@@ -460,7 +467,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
             refuse(Refusal.badGateway());
             return;
         }
-        RowOutput.addHeaders(request.response().headers(), routed().route(), attempt.row(), loop.failures::warn);
+        addOwnHeaders(request.response().headers(), attempt);
         status = upstream.statusCode();
         if (status == 101) {
             Tunnel.open(this, loop, upstream, request);
@@ -469,6 +476,17 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         announceClose();
         response = new ResponseRelay(this, loop, attempt, upstream, request);
         response.start();
+    }
+
+    private void addOwnHeaders(MultiMap headers, Attempt attempt) {
+        cacheKeys.addTo(headers);
+        if (isPreflightForValues) {
+            CrossOrigin.allowValues(headers);
+        }
+        if (routed().route().rows() == Route.Rows.HEADER) {
+            headers.set(ProxyHeaders.ROW, RowOutput.header(attempt.row(), loop.failures::warn));
+            CrossOrigin.exposeRow(headers);
+        }
     }
 
     /** Ends the exchange, unless the instance has accepted the request early and still reads its body. */
@@ -519,7 +537,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         HttpServerResponse to = request.response();
         finish(isResponseEnded() ? status : refusal.status(), false);
         if (!to.headWritten()) {
-            to.headersEndHandler(null).headers().clear();
+            cacheKeys.addTo(to.headersEndHandler(null).headers().clear());
             announceClose();
             afterResponse(refusal.send(to.setStatusCode(200), RequestHead.isGrpc(request)));
         } else if (head().grpc() && !isResponseEnded()) {

@@ -8,6 +8,7 @@ import io.tagbahn.router.LoopScheduler;
 import io.tagbahn.text.Causes;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.WorkerExecutor;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
@@ -16,6 +17,8 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.SocketAddress;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +31,9 @@ final class ProxyLoop extends VerticleBase implements Scheduler {
 
     /** Request bodies that one loop may retain for retries. */
     private static final int REPLAY_BYTES_MAX = 8 << 20;
+
+    /** The threads that all loops of a listener share for long lists. They leave half of the cores to other requests. */
+    private static final int WORKERS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
     private static final Logger log = LoggerFactory.getLogger(ProxyLoop.class);
 
@@ -42,7 +48,7 @@ final class ProxyLoop extends VerticleBase implements Scheduler {
     private @Nullable Started started;
     private int replayBytes;
 
-    private record Started(Scheduler scheduler, HttpServer server, Upstreams upstreams) {}
+    private record Started(Scheduler scheduler, HttpServer server, Upstreams upstreams, WorkerExecutor workers) {}
 
     ProxyLoop(
             Dispatcher dispatcher,
@@ -70,7 +76,8 @@ final class ProxyLoop extends VerticleBase implements Scheduler {
         started = new Started(
                 new LoopScheduler(((ContextInternal) context).nettyEventLoop()),
                 server,
-                new Upstreams(vertx, clientOptions, dispatcher.nanos()));
+                new Upstreams(vertx, clientOptions, dispatcher.nanos()),
+                vertx.createSharedWorkerExecutor("router-rows", WORKERS));
         // With port 0, each loop would get a port of its own.
         return serverOptions.getPort() == 0
                 ? server.listen(SocketAddress.sharedRandomPort(1, serverOptions.getHost()))
@@ -103,6 +110,11 @@ final class ProxyLoop extends VerticleBase implements Scheduler {
 
     Upstreams upstreams() {
         return started().upstreams();
+    }
+
+    /** Returns the executor for work that is too long for the loop. Its queue has at most one task for each admitted call. */
+    Executor workers() {
+        return task -> started().workers().executeBlocking(Executors.callable(task), /* ordered= */ false);
     }
 
     /** Reserves memory for a replay buffer, if there is enough left. */

@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the values of a route's query from the URL and from the header {@code Tagbahn-Values}, which has the same form. */
@@ -18,6 +20,9 @@ final class RequestValues {
 
     /** Takes the place of bytes that are not UTF-8. */
     private static final char REPLACEMENT = '\uFFFD';
+
+    /** A comma before a name and an equals sign, which is how clients and proxies join the lines of a header. */
+    private static final Pattern JOINT = Pattern.compile(",(?<space>[ \\t]*+)(?=(?<name>[^=&, \\t]++)=)");
 
     private RequestValues() {}
 
@@ -35,13 +40,34 @@ final class RequestValues {
         Map<String, String> texts = new HashMap<>();
         read(target.query().isEmpty() ? "" : target.query().substring(1), variables, texts);
         if (headers.contains(ProxyHeaders.VALUES)) {
-            headers.getAll(ProxyHeaders.VALUES).forEach(header -> read(RouteTable.utf8(header), variables, texts));
+            for (String header : headers.getAll(ProxyHeaders.VALUES)) {
+                read(asOneQuery(RouteTable.utf8(header), variables), variables, texts);
+            }
         }
         try {
             return selection.requested().bind((SparqlSelector) selection.query(), texts);
         } catch (InvalidArgument e) {
             throw new Refusal(400, "the value '" + e.field() + "' " + e.reason());
         }
+    }
+
+    /** Returns whether the URL alone has valid values for the route. */
+    static boolean areComplete(Route route, RequestTarget target) {
+        try {
+            of(route, target, MultiMap.caseInsensitiveMultiMap());
+            return true;
+        } catch (Refusal _) {
+            return false;
+        }
+    }
+
+    /** Without a space, only the name of a variable starts a new line, because an IRI may have such text too. */
+    private static String asOneQuery(String header, Set<String> variables) {
+        Matcher joints = JOINT.matcher(header);
+        return joints.replaceAll(_ -> {
+            String name = decode(joints.group("name"));
+            return !joints.group("space").isEmpty() || (name != null && variables.contains(name)) ? "&" : ",";
+        });
     }
 
     /** Other parameters are the instance's business, so they may be malformed. */

@@ -8,9 +8,11 @@ import io.tagbahn.router.Targets;
 import io.tagbahn.router.routes.Route;
 import io.tagbahn.router.routes.RoutesFile;
 import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,8 +55,11 @@ final class RouteTable implements RoutesFile.Table {
         rules = newRules;
     }
 
-    /** @throws Refusal if the request has no route, an ambiguous path or a foreign host, or names an invalid target */
-    Route find(RequestHead head, HttpServerRequest request) {
+    /**
+     * @param dependsOn is told the headers that affect the response, even if that is a refusal
+     * @throws Refusal if the request has no route, an ambiguous path or a foreign host, or names an invalid target
+     */
+    Route find(RequestHead head, HttpServerRequest request, Consumer<CacheKeys> dependsOn) {
         String host = head.host();
         String path = head.target().path();
         String lenientPath = head.target().lenientPath();
@@ -63,12 +68,18 @@ final class RouteTable implements RoutesFile.Table {
                 if (guardsRoutes && rule.host().isEmpty()) {
                     hostGuard.check(head, request);
                 }
+                if (rule.destination().takesValues()) {
+                    dependsOn.accept(CacheKeys.VALUES);
+                }
                 return rule;
             }
             // A later rule may lead to the same instances, without this rule's limits.
             if (!lenientPath.equals(path) && rule.matches(host, lenientPath)) {
                 throw new Refusal(400, "the path is ambiguous; write it with single, unescaped slashes and without ;");
             }
+        }
+        if (anyTarget && (head.method().equals(HttpMethod.GET) || head.method().equals(HttpMethod.HEAD))) {
+            dependsOn.accept(CacheKeys.TARGET);
         }
         CallTarget named = anyTarget ? named(host, request.headers()) : null;
         if (named != null || guardsRoutes) {

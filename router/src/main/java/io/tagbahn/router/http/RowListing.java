@@ -15,10 +15,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Answers a request with the rows of its route's query, instead of calling an instance. Confined to the exchange's event loop. */
+/** Answers a request with the rows of its route's query, instead of calling an instance. Confined to the exchange's event loop, except for writing. */
 record RowListing(Exchange exchange, ProxyLoop loop, RoutedCall call, Route route, HttpServerResponse response) {
+
+    /** A longer list is written by a worker, because it would delay the loop's other requests. */
+    private static final int SHORT_LIST_CHARS_MAX = 8 << 10;
+
+    /** A list's buffer may be twice as large as its content, and the socket gets a copy. */
+    private static final long COPIES_MAX = 3;
 
     /**
      * Returns the query, which the exchange cancels when it ends, or null if the request was refused.
@@ -40,24 +47,33 @@ record RowListing(Exchange exchange, ProxyLoop loop, RoutedCall call, Route rout
         exchange.setTimer(
                 timeout, () -> exchange.refuse(new Refusal(503, "the rows are not known within the timeout")));
         CompletableFuture<List<ProviderRow>> rows = call.rows(route.destination(), query, limiter);
-        var _ = rows.handleAsync(this::ended, loop).exceptionally(exchange::crashed);
-        return rows;
+        CompletableFuture<Buffer> json = new CompletableFuture<>();
+        var _ = rows.thenAccept(found -> write(found, json)).exceptionally(failure -> {
+            json.completeExceptionally(failure);
+            return null;
+        });
+        var _ = json.handleAsync(this::ended, loop).exceptionally(exchange::crashed);
+        return Futures.cancelling(rows, json);
     }
 
-    private boolean ended(@Nullable List<ProviderRow> rows, @Nullable Throwable failure) {
+    /** May run on any thread. A long list is not written if its exchange has ended while it waited for a worker. */
+    private void write(List<ProviderRow> rows, CompletableFuture<Buffer> json) {
+        Executor writer = RowOutput.fit(rows, SHORT_LIST_CHARS_MAX) ? loop : loop.workers();
+        var _ = json.completeAsync(() -> RowOutput.json(rows, loop.dispatcher.memory()), writer);
+    }
+
+    private boolean ended(@Nullable Buffer json, @Nullable Throwable failure) {
         if (exchange.isFinished()) {
             return false;
-        } else if (rows == null) {
+        } else if (json == null) {
             exchange.refuse(exchange.refusalOf(Futures.cause(Objects.requireNonNull(failure)), call.registryError()));
             return false;
-        }
-        try {
-            send(RowOutput.json(rows, call::admit));
-            return true;
-        } catch (Refusal refusal) {
-            exchange.refuse(refusal);
+        } else if (!call.admit(COPIES_MAX * json.length())) {
+            exchange.refuse(Refusal.memoryExhausted());
             return false;
         }
+        send(json);
+        return true;
     }
 
     /** The memory stays reserved until the client has read all but the last byte. */
@@ -65,7 +81,6 @@ record RowListing(Exchange exchange, ProxyLoop loop, RoutedCall call, Route rout
         response.putHeader(HttpHeaders.CONTENT_TYPE, "application/json")
                 .putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(json.length()));
         DateHeader.addIfAbsent(response);
-        RowOutput.addHeaders(response.headers(), route, ProviderRow.NONE, loop.failures::warn);
         exchange.beginOwnResponse(200);
         exchange.setTimer(loop.limits.stallTimeout(), exchange::abort);
         response.write(json.slice(0, json.length() - 1)).onSuccess(_ -> {

@@ -119,6 +119,7 @@ final class ProxyDifferentialTest {
             boolean statusOnly = message.isInterim() || (translated && message.isResponse());
             Stream<String> headers = message.headers().stream()
                     .filter(field -> !FORWARDING.contains(Message.name(field)))
+                    .filter(field -> !field.equalsIgnoreCase("Vary: Tagbahn-Service, Tagbahn-Concept"))
                     .filter(field -> !translated || !FRAMING.contains(Message.name(field)));
             text.append(String.format(
                     "%s%n%s%n%d bytes, hash %x%n%s%n",

@@ -27,6 +27,8 @@ import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.graph.Triple;
+import org.apache.jena.riot.out.NodeFmtLib;
+import org.apache.jena.sparql.algebra.Algebra;
 import org.apache.jena.sparql.algebra.Op;
 import org.apache.jena.sparql.algebra.OpVars;
 import org.apache.jena.sparql.algebra.op.Op1;
@@ -41,6 +43,7 @@ import org.apache.jena.sparql.algebra.op.OpProject;
 import org.apache.jena.sparql.algebra.op.OpSequence;
 import org.apache.jena.sparql.algebra.op.OpTable;
 import org.apache.jena.sparql.algebra.op.OpUnion;
+import org.apache.jena.sparql.core.Substitute;
 import org.apache.jena.sparql.core.TriplePath;
 import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.expr.E_Exists;
@@ -48,6 +51,8 @@ import org.apache.jena.sparql.expr.Expr;
 import org.apache.jena.sparql.expr.ExprFunction;
 import org.apache.jena.sparql.expr.ExprFunctionOp;
 import org.apache.jena.sparql.expr.ExprList;
+import org.apache.jena.sparql.engine.binding.Binding;
+import org.apache.jena.sparql.engine.binding.BindingBuilder;
 import org.apache.jena.sparql.path.P_Inverse;
 import org.apache.jena.sparql.path.P_Link;
 import org.apache.jena.sparql.path.P_Seq;
@@ -135,6 +140,32 @@ public final class RequiredPatterns {
                         .toList())
                 .toList();
         return ReportedPatterns.ofAtMost(spelled, !isPartial && ruleTerms.isEmpty());
+    }
+
+    /** Returns a query for the required patterns of another, with the IRIs among its values, unless it requires nothing. */
+    public static Optional<String> queryOf(String query, Map<String, Term> values) {
+        BindingBuilder iris = Binding.builder();
+        values.forEach((variable, value) -> {
+            if (value instanceof Iri iri && !variable.equals(ProviderQuery.PROVIDER.getName())) {
+                iris.add(Var.alloc(variable), NodeFactory.createURI(iri.value()));
+            }
+        });
+        Op algebra = Substitute.substitute(Algebra.compile(CheckedQuery.parse(query)), iris.build());
+        String union = new RequiredPatterns(algebra, ProviderQuery.PROVIDER)
+                .alternatives.stream()
+                        .filter(patterns -> !patterns.isEmpty())
+                        .limit(ALTERNATIVES_MAX)
+                        .map(patterns -> patterns.stream()
+                                .map(RequiredPatterns::format)
+                                .collect(Collectors.joining(" . ", "{ ", " }")))
+                        .collect(Collectors.joining(" UNION "));
+        return union.isEmpty() ? Optional.empty() : Optional.of("SELECT DISTINCT ?provider { " + union + " }");
+    }
+
+    private static String format(Triple pattern) {
+        return Stream.of(pattern.getSubject(), pattern.getPredicate(), pattern.getObject())
+                .map(term -> term.isConcrete() ? NodeFmtLib.strNT(term) : term.isVariable() ? "?provider" : "[]")
+                .collect(Collectors.joining(" "));
     }
 
     /** Returns whether no row can match without a statement that has this IRI. */

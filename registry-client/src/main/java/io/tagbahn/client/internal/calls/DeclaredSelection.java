@@ -10,6 +10,7 @@ import io.tagbahn.semantics.SparqlSelector;
 import java.nio.file.InvalidPathException;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -35,6 +36,8 @@ public final class DeclaredSelection {
     /** Where the selection is declared, or empty. It is no part of its identity. */
     private final String place;
 
+    private final Optional<DeclaredSelection> candidates;
+
     private DeclaredSelection(
             HostQuery query,
             RequestedValues requested,
@@ -48,6 +51,19 @@ public final class DeclaredSelection {
         this.reasonerId = reasoning.setup().fingerprint();
         this.id = reasonerId + " " + queryId;
         this.place = "";
+        this.candidates = takesValues()
+                ? ((SparqlSelector) query).candidates().map(wider -> new DeclaredSelection(this, wider))
+                : Optional.empty();
+    }
+
+    private DeclaredSelection(DeclaredSelection original, SparqlSelector wider) {
+        this.query = wider;
+        this.requested = RequestedValues.NONE;
+        this.reasoning = original.reasoning;
+        this.reasonerId = original.reasonerId;
+        this.id = reasonerId + " " + wider.fingerprint();
+        this.place = "";
+        this.candidates = Optional.empty();
     }
 
     private DeclaredSelection(DeclaredSelection original, String place) {
@@ -57,6 +73,7 @@ public final class DeclaredSelection {
         this.reasonerId = original.reasonerId;
         this.id = original.id;
         this.place = place;
+        this.candidates = original.candidates;
     }
 
     /** Returns an equal selection, whose name has a place, such as its route, if it leaves out a value. */
@@ -133,6 +150,11 @@ public final class DeclaredSelection {
     /** Returns whether each request completes the query with its own values. */
     public boolean takesValues() {
         return !requested.variables().isEmpty();
+    }
+
+    /** Returns a selection without values that includes whatever any request could select; see {@link SparqlSelector#candidates}. */
+    public Optional<DeclaredSelection> candidates() {
+        return candidates;
     }
 
     /** Returns whether the query has a {@code LIMIT}, beyond which providers are backups. */
