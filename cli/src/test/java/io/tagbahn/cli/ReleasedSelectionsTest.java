@@ -78,7 +78,8 @@ final class ReleasedSelectionsTest {
                             host -> host.address().toString());
                     assertThat(called).isEqualTo("192.0.2.70:8080");
                 }
-                boolean hasRows = Released.since("0d03402c").anyMatch(fixture.getParent()::endsWith);
+                boolean hasRows =
+                        Released.since("0d03402c").anyMatch(release -> fixture.endsWith(release + "/selections"));
                 Optional<String> provider = byQuery.call(
                         Timeouts.PATIENCE,
                         Idempotency.IDEMPOTENT,

@@ -262,8 +262,9 @@ final class TokenSecrecyTest {
         }
         try (RegistryClient client =
                 RegistryClient.connect(config(node.address()).withToken(TOKEN))) {
-            catchThrowable(() -> client.semanticDiscover(TOKEN));
-            catchThrowable(() -> client.semanticDiscover("https://shop.example/" + TOKEN));
+            // Whether these fail does not matter, only what the node records.
+            var _ = catchThrowable(() -> client.semanticDiscover(TOKEN));
+            var _ = catchThrowable(() -> client.semanticDiscover("https://shop.example/" + TOKEN));
         }
 
         assertThat(withToken(node.address()).run("callers").out()).contains("--any cards --any tgb_abcde23456_...");

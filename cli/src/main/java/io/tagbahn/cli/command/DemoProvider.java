@@ -15,6 +15,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Writer;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.List;
@@ -43,7 +44,7 @@ final class DemoProvider {
 
     private static void serve(String name) throws IOException {
         List<Tag> tags = DemoPayments.description(name).tags();
-        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
         server.createContext("/charge", exchange -> charge(name, exchange));
         server.start();
         HostPort address = HostPort.parse("127.0.0.1:" + server.getAddress().getPort());

@@ -136,7 +136,7 @@ public final class StoreMemory {
 
     /** Returns which part of a range lies above the used amount, between 0 and 1. */
     static double partLeft(long used, long start, long end) {
-        return Math.clamp((end - used) / Math.max(1.0, end - start), 0, 1);
+        return Math.clamp((double) (end - used) / (double) Math.max(1, end - start), 0, 1);
     }
 
     /** See {@link SharedLimit#age}. */

@@ -70,7 +70,8 @@ final class GeneratedClientTest {
                 .isThrownBy(() -> instances.renew(id, generation - 1))
                 .satisfies(error -> assertThat(error.getCode()).isEqualTo(409));
 
-        instances.setStatus(id, new StatusChange().status(StatusWord.OUT_OF_SERVICE), null, null, null, null, null, null, null);
+        instances.setStatus(
+                id, new StatusChange().status(StatusWord.OUT_OF_SERVICE), null, null, null, null, null, null, null);
         assertThat(instances.instance(id, null).getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
 
         instances.deregister(id, generation, null, null, null, null, null, null, null);

@@ -82,8 +82,9 @@ final class XmlOutput {
     }
 
     private void escape(char c, boolean isInAttribute) {
-        boolean isPlain =
-                c == '\n' || c == '\t' ? !isInAttribute : !Character.isISOControl(c) && "<>&\"\u2028".indexOf(c) < 0;
+        boolean isPlain = (c == '\n' || c == '\t')
+                ? !isInAttribute
+                : (!Character.isISOControl(c) && "<>&\"\u2028".indexOf(c) < 0);
         if (!isPlain) {
             markup("&#" + (int) c + ";");
             return;

@@ -124,7 +124,8 @@ class UndeclaredErrorsTest {
     /** Calls a method whose handler fails. Its arguments play no part. */
     @SuppressWarnings({"unchecked", "rawtypes"}) // the result's type is known only by its name
     private TBase<?, ?> resultOf(String method, RegistryException error) throws ReflectiveOperationException {
-        TBase empty = (TBase) Class.forName(Discovery.class.getName() + "$" + method + "_result")
+        TBase empty = Class.forName(Discovery.class.getName() + "$" + method + "_result")
+                .asSubclass(TBase.class)
                 .getConstructor()
                 .newInstance();
         Supplier newResult = empty::deepCopy;
