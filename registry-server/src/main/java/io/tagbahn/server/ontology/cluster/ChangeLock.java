@@ -34,6 +34,10 @@ public final class ChangeLock {
 
     private static final Duration RENEWAL = Duration.ofSeconds(3);
     private static final Duration RETRY = Duration.ofMillis(50);
+
+    /** One in this many attempts asks all nodes, because the first one may hold a claim whose release it has missed. */
+    private static final int ATTEMPTS_PER_FULL_ROUND = 10;
+
     private static final InstanceId ID = new InstanceId("urn:tagbahn:lock:ontologies");
 
     /** No registration can have this generation, so an instance with the same id cannot block the lock. */
@@ -85,13 +89,15 @@ public final class ChangeLock {
 
     private static CompletionStage<ChangeLock> acquireInTime(ClusterContext context, long deadlineNanos) {
         long nowNanos = context.nowNanos();
-        return MajorityWrite.unlessOutdated(context, () -> acquire(context, nowNanos + (deadlineNanos - nowNanos) / 2));
+        return MajorityWrite.unlessOutdated(
+                context, () -> acquire(context, nowNanos + (deadlineNanos - nowNanos) / 2, 1));
     }
 
-    private static CompletionStage<ChangeLock> acquire(ClusterContext context, long untilNanos) {
+    private static CompletionStage<ChangeLock> acquire(ClusterContext context, long untilNanos, int attempt) {
         ChangeLock lock = new ChangeLock(context);
         long startNanos = context.nowNanos();
-        return lock.claim(HOLD)
+        ClaimRound round = lock.claimRound();
+        return (attempt % ATTEMPTS_PER_FULL_ROUND == 0 ? round.runOnAll() : round.run())
                 .thenApply(granted -> {
                     lock.extendFrom(startNanos);
                     lock.renewLater();
@@ -107,13 +113,12 @@ public final class ChangeLock {
                     }
                     CompletableFuture<Boolean> paused = new CompletableFuture<>();
                     context.timer().after(RETRY, () -> paused.complete(true));
-                    return paused.thenCompose(done -> acquire(context, untilNanos));
+                    return paused.thenCompose(done -> acquire(context, untilNanos, attempt + 1));
                 });
     }
 
-    private CompletionStage<Void> claim(Duration hold) {
-        return new ClaimRound(context, new GenerationClaim(ID, GENERATION, holder, hold), context.deadlineAfter(HOLD))
-                .run();
+    private ClaimRound claimRound() {
+        return new ClaimRound(context, new GenerationClaim(ID, GENERATION, holder, HOLD), context.deadlineAfter(HOLD));
     }
 
     /** The voters start their timers later than this node, so its lease ends before theirs. */
@@ -131,7 +136,7 @@ public final class ChangeLock {
                 return;
             }
             long startNanos = context.nowNanos();
-            claim(HOLD).whenComplete((granted, error) -> {
+            claimRound().runOnAll().whenComplete((granted, error) -> {
                 if (released) {
                     release(); // the renewal may have overtaken the release
                 } else if (isHeld()) {
