@@ -107,6 +107,28 @@ final class ReturnToFullNodeTest {
     }
 
     @Test
+    void serviceThatHasScaledDownDeploysAfterOthersHaveTakenTheReserve(@TempDir Path folder) {
+        try (TestingNode node = TestingNode.start(folder, Map.of("limits.instances", "256"));
+                RegistryClient client = connect(node, "default")) {
+            List<Registration> cards = IntStream.range(0, 10)
+                    .mapToObj(_ -> client.register(instance("cards", next++), List.of()))
+                    .toList();
+            grow(client, "large").forEach(Registration::deregister);
+            grow(client, "second").forEach(Registration::deregister);
+            cards.subList(0, 2).forEach(Registration::deregister);
+            grow(client, "runaway");
+            client.register(instance("cards", next++), List.of());
+            grow(client, "large");
+            grow(client, "second");
+
+            for (Registration old : cards.subList(2, 10)) {
+                old.deregister();
+                assertThat(grow(client, "cards")).as("successors").isNotEmpty();
+            }
+        }
+    }
+
+    @Test
     void snapshotOfAFullNodeRestoresWhole(@TempDir Path folder) {
         Map<String, String> settings = Map.of("limits.bytes", "256KiB");
         String file = folder.resolve("snapshot").toString();

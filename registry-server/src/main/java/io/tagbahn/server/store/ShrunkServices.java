@@ -46,6 +46,9 @@ final class ShrunkServices {
         /** Whether the floor takes account of the room that the service found when it began to return. */
         private boolean hasReturned;
 
+        /** Whether the service has freed room since it last asked for some. */
+        private boolean hasFreedRoom;
+
         long amount() {
             return Math.max(inThisPeriod, inLastPeriod);
         }
@@ -98,6 +101,7 @@ final class ShrunkServices {
             shortfall.floor = (float) Math.min(RESERVE, roomLeft.getAsDouble() / 2);
             shortfall.hasReturned = false;
         }
+        shortfall.hasFreedRoom |= amount < 0;
         shortfall.inThisPeriod -= amount;
         shortfall.inLastPeriod -= amount;
         // What a service takes while it regains its size must not raise that size, or a runaway could grow step by
@@ -144,10 +148,13 @@ final class ShrunkServices {
             return false;
         }
         double room = Math.min(roomLeft.getAsDouble(), roomElsewhere);
-        if (!shortfall.hasReturned) {
+        // A service that has freed room and is still below its floor has lost that room to others.
+        // It gets a lower floor, or each step of its deploy would cost it an instance.
+        if (!shortfall.hasReturned || (shortfall.hasFreedRoom && room < shortfall.floor)) {
             shortfall.floor = (float) Math.min(shortfall.floor, room / 2);
             shortfall.hasReturned = true;
         }
+        shortfall.hasFreedRoom = false;
         if (room < shortfall.floor) {
             return false;
         }
