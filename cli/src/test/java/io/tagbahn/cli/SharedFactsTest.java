@@ -14,6 +14,7 @@ import io.tagbahn.semantics.SparqlSelector;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Conditional changes of a host that gets no calls, but states facts by which other hosts are selected. */
 @Tag("extended")
@@ -48,6 +50,7 @@ final class SharedFactsTest {
         shop.succeed("ontology put --iri https://shop.example/ns", write("shop.ttl", """
                 :card rdfs:subClassOf :payment . :eu-payment rdfs:subClassOf :payment .
                 :seatedIn rdfs:subPropertyOf :in . :acme :insuredBy :bank . :bank :in :EEA .
+                :offers <http://www.w3.org/2002/07/owl#inverseOf> :soldBy .
                 """));
     }
 
@@ -77,6 +80,8 @@ final class SharedFactsTest {
             ?provider :via/:in+ :EU                                    | FR in EU         | bank in FR       | false
             ?provider :via/:in+ :EU                                    | far in EU        | bank in EU       | true
             ?provider a :card . :auditor :approves ?provider           | auditor approves acme | far in EU   | false
+            ?provider :via/:in ?area BIND (STR(?area) AS ?label)       | bank in EU       | bank in US       | true
+            ?provider :via/:in ?area BIND (?area = :EU AS ?ok) FILTER (?ok) | bank in EU  | bank in US       | false
             ?provider :via ?bank OPTIONAL { ?bank :in ?area }          | bank in EU       | far in EU        | true
             ?provider :via ?bank FILTER NOT EXISTS { ?bank :in :US }   | bank in EU       | far in US        | true
             """)
@@ -103,6 +108,36 @@ final class SharedFactsTest {
         assertThat(run("deregister bank-2 --if-safe").exitCode()).isEqualTo(2);
         assertThat(run("deregister bank-2 --if-safe --ignore-caller checkout").exitCode())
                 .isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                ":globex a :card . [ :soldBy :globex ; :price N ] .",
+                ":globex a :card . :offer-N :soldBy :globex ; :price N .",
+                ":globex a :card ; :offers [ :price N ] ."
+            })
+    void versionLeavesAlthoughItsOfferNamesTheProvider(String description) throws IOException {
+        for (String version : List.of("1", "2")) {
+            String file = write("provider.ttl", description.replace("N", version));
+            register("globex-" + version, "--description", file, "--provider", ":globex");
+        }
+        select("?offer :soldBy ?provider ; :price ?price FILTER (?price < 5)");
+
+        assertThat(run("deregister globex-1 --if-safe").exitCode()).isZero();
+        assertThat(run("deregister globex-2 --if-safe").exitCode()).isEqualTo(2);
+    }
+
+    @Test
+    void hostLeavesOnceAnOntologyStatesItsFact() throws IOException {
+        state("old", "bank in Asia");
+        select("?provider :via/:in :Asia");
+        assertThat(run("deregister old --if-safe").exitCode()).isEqualTo(2);
+
+        shop.succeed("ontology put --iri https://shop.example/banks", write("banks.ttl", ":bank :in :Asia ."));
+
+        assertThat(run("deregister old --if-safe").exitCode()).isZero();
+        shop.succeed("ontology remove --yes https://shop.example/banks");
     }
 
     @Test

@@ -75,6 +75,10 @@ public final class StatedFacts {
     private final Set<String> read;
     private final Index ofHosts = new Index();
     private final Index ofOntologies = new Index();
+
+    /** The facts of hosts whose object is one version of a provider. They say nothing about its other versions. */
+    private final Index linksToVersions = new Index();
+
     private final Map<String, String> names = new HashMap<>();
     private final Map<String, List<String>> predicatesAbove = new HashMap<>();
     private final Map<String, List<String>> classesAbove = new HashMap<>();
@@ -95,7 +99,15 @@ public final class StatedFacts {
 
     public void addTags(Collection<String> tags) {
         checkDeadline.run();
-        conclusionsOf(tags).forEach(ofHosts::add);
+        tags.stream().flatMap(tag -> Fact.of(tag).stream()).forEach(stated -> {
+            List<String> versioned = Stream.of(stated.subject(), stated.object())
+                    .filter(term ->
+                            term.startsWith("<") && OwnedIri.parse(iriOf(term)).isPresent())
+                    .map(this::nameOf)
+                    .toList();
+            conclusionsOf(stated)
+                    .forEach(fact -> (versioned.contains(fact.object()) ? linksToVersions : ofHosts).add(fact));
+        });
     }
 
     /** @param facts from {@link #readFacts} */
@@ -248,7 +260,9 @@ public final class StatedFacts {
             checkDeadline.run();
             Function<Index, Stream<Fact>> matching = index -> index.find(subject, predicate)
                     .filter(fact -> object.map(fact.object()::equals).orElse(true));
-            List<Fact> ofOthers = matching.apply(ofHosts)
+            List<Fact> ofOthers = Stream.concat(
+                            matching.apply(ofHosts),
+                            matching.apply(linksToVersions).filter(fact -> !resources.contains(fact.object())))
                     .filter(fact -> !resources.contains(fact.subject()))
                     .toList();
             used.addAll(ofOthers);

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,7 @@ import org.apache.jena.sparql.algebra.op.OpExtend;
 import org.apache.jena.sparql.algebra.op.OpFilter;
 import org.apache.jena.sparql.algebra.op.OpJoin;
 import org.apache.jena.sparql.algebra.op.OpLeftJoin;
+import org.apache.jena.sparql.algebra.op.OpModifier;
 import org.apache.jena.sparql.algebra.op.OpPath;
 import org.apache.jena.sparql.algebra.op.OpProject;
 import org.apache.jena.sparql.algebra.op.OpSequence;
@@ -90,10 +92,18 @@ public final class RequiredPatterns {
     /** Whether a row may also need statements that the patterns do not show. */
     private boolean isPartial;
 
+    /** The last steps of the query, which order its rows and compute their columns, but drop none. */
+    private final Set<Op> finalSteps = Collections.newSetFromMap(new IdentityHashMap<>());
+
     private int generated;
 
     RequiredPatterns(Op algebra, Var provider) {
         this.provider = provider;
+        for (Op step = algebra;
+                step instanceof OpModifier || step instanceof OpExtend;
+                step = ((Op1) step).getSubOp()) {
+            finalSteps.add(step);
+        }
         this.ofAnySubject = of(algebra);
         UnaryOperator<Node> widen = term -> term.isConcrete() || provider.equals(term) ? term : Node.ANY;
         this.alternatives = ofAnySubject.stream()
@@ -205,7 +215,9 @@ public final class RequiredPatterns {
                         .map(condition -> of(condition, filter.getSubOp()))
                         .reduce(of(filter.getSubOp()), this::join);
             case OpExtend bind -> {
-                bind.getVarExprList().forEachExpr((_, expression) -> noteTested(expression));
+                if (!finalSteps.contains(bind) || bind.getVarExprList().contains(provider)) {
+                    bind.getVarExprList().forEachExpr((_, expression) -> noteTested(expression));
+                }
                 yield of(bind.getSubOp());
             }
             case OpTable table -> {
