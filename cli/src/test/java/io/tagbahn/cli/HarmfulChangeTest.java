@@ -132,6 +132,18 @@ final class HarmfulChangeTest {
     }
 
     @Test
+    void providerLosesItsApprovalIfAnotherOnesSuspensionEnds() throws IOException {
+        open();
+        String approved = ONTOLOGY + ":purse :approved true .\n";
+        succeed("ontology put", write(approved + ":purse :suspended true . :acme :approved true ."));
+        ask("?provider :approved true FILTER NOT EXISTS { ?provider :suspended true }");
+
+        assertThat(run("ontology put", write(approved + ":purse :suspended true .")).err())
+                .contains("loses its last host");
+        succeed("ontology put", write(approved));
+    }
+
+    @Test
     void axiomIsRemovedOnceAnotherDescriptionDoesWithoutIt() throws IOException {
         open();
         ask("?provider :fee ?fee FILTER (?fee<2)");

@@ -10,10 +10,12 @@ import io.tagbahn.semantics.internal.StatedFacts;
 import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.callers.Replay.Group;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Tells whether a change of the ontologies takes away what a selector's required patterns need. Not thread-safe. */
@@ -73,19 +75,30 @@ final class PatternImpact {
                                                 .equals(Optional.of(Set.of()))));
     }
 
-    /** A host that the caller has passed over counts only if it matches in a new way. */
+    /** A host that the caller has passed over counts only if it matches in a new way, or if other facts about it change, such as a suspension. */
     private boolean mayTakeOver(Group host, SelectionReport report, boolean isInSelectedNamespace) {
         boolean wasPassedOver = isInSelectedNamespace && !report.judged().lacksAnyOf(host.tags());
         StatedFacts.View before = viewOf(host, Side.BEFORE);
         StatedFacts.View after = viewOf(host, Side.AFTER);
         return StatedFacts.providersIn(host.tags())
                 .anyMatch(provider -> report.patterns().alternatives().stream().anyMatch(patterns -> {
-                    Set<Map<String, String>> rejected =
-                            wasPassedOver ? before.matches(provider, patterns).orElse(Set.of()) : Set.of();
-                    return after.matches(provider, patterns)
-                            .filter(rejected::containsAll)
-                            .isEmpty();
+                    Optional<Set<Map<String, String>>> matches = after.matches(provider, patterns);
+                    if (matches.isEmpty() || matches.get().isEmpty()) {
+                        return matches.isEmpty(); // if it is unknown whether the provider matches, it may
+                    }
+                    return !wasPassedOver
+                            || !before.matches(provider, patterns)
+                                    .orElse(Set.of())
+                                    .containsAll(matches.get())
+                            || !otherFacts(before, provider, report).equals(otherFacts(after, provider, report));
                 }));
+    }
+
+    /** Returns the facts about a provider that a query may read beyond its required patterns. */
+    private static Set<StatedFacts.Fact> otherFacts(StatedFacts.View view, String provider, SelectionReport report) {
+        Set<StatedFacts.Fact> facts = new HashSet<>(view.reachable(provider, report.factTerms()));
+        facts.removeAll(view.reachable(provider, report.patterns().iris().collect(Collectors.toSet())));
+        return facts;
     }
 
     private StatedFacts.View viewOf(Group host, Side side) {
