@@ -20,6 +20,7 @@ import io.tagbahn.semantics.internal.DefinitionChange.Side;
 import io.tagbahn.semantics.internal.Jena;
 import io.tagbahn.semantics.internal.MemoryBudget;
 import io.tagbahn.semantics.internal.OntologyParser;
+import io.tagbahn.semantics.internal.StatedFacts;
 import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.semantics.internal.TermsInUse;
 import io.tagbahn.server.protocol.OntologyHead;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -42,7 +44,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -60,6 +61,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class OntologyRepository {
 
+    /** A larger result of {@link #readFacts} is not kept, so that it takes at most about 2 MiB. */
+    private static final int KEPT_FACTS_MAX = 5_000;
+
     private static final Logger log = LoggerFactory.getLogger(OntologyRepository.class);
 
     private final OntologyTerms config;
@@ -76,6 +80,7 @@ public final class OntologyRepository {
     private final Map<String, String> unreadable = new ConcurrentHashMap<>();
 
     private volatile OntologySet active;
+    private volatile KeptFacts keptFacts = new KeptFacts("", Set.of(), List.of());
     private volatile Consumer<TermClosure> listener = closure -> {};
     private volatile Supplier<TermsInUse> usage = () -> TermsInUse.UNKNOWN;
     private volatile LongConsumer heapListener = bytes -> {};
@@ -537,19 +542,31 @@ public final class OntologyRepository {
     }
 
     /**
-     * Parses all documents again, one at a time.
+     * Returns what the documents state with some terms. That means parsing all of them again, so the last result is kept for the
+     * next step of a rolling deploy.
      *
      * @return a stage that fails with {@link Overloaded} if the heap has no room
      */
-    public CompletionStage<Void> readEach(BiConsumer<Ontology, MemoryBudget> reader) {
+    public CompletionStage<List<StatedFacts.Fact>> readFacts(Set<String> terms, Runnable checkDeadline) {
+        KeptFacts kept = keptFacts;
+        if (kept.version().equals(active.closure().version()) && kept.terms().containsAll(terms)) {
+            return CompletableFuture.completedFuture(kept.facts());
+        }
         return submit(() -> {
+            StatedFacts reader = new StatedFacts(active.closure(), terms, checkDeadline);
+            List<StatedFacts.Fact> facts = new ArrayList<>();
             for (OntologyHead head : active.present()) {
                 HeapBudget memory = HeapBudget.forCopy();
-                reader.accept(parseStored(head, memory), memory);
+                facts.addAll(reader.readFacts(parseStored(head, memory), memory));
             }
-            return null;
+            if (facts.size() <= KEPT_FACTS_MAX) {
+                keptFacts = new KeptFacts(active.closure().version(), terms, facts);
+            }
+            return facts;
         });
     }
+
+    private record KeptFacts(String version, Set<String> terms, List<StatedFacts.Fact> facts) {}
 
     /** Runs a task on the repository's executor, in order with the document changes. */
     public <T> CompletionStage<T> submit(Supplier<T> work) {

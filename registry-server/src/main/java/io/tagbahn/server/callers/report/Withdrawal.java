@@ -15,8 +15,6 @@ import io.tagbahn.model.Origin.Family;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.StoreKeys;
-import io.tagbahn.semantics.Ontology;
-import io.tagbahn.semantics.internal.MemoryBudget;
 import io.tagbahn.semantics.internal.PatternTerms;
 import io.tagbahn.semantics.internal.SelectionReport;
 import io.tagbahn.semantics.internal.StatedFacts;
@@ -158,7 +156,7 @@ public final class Withdrawal {
 
     /**
      * Finds the callers that read a fact which the leaving instances take with them, and returns the filter for the other instances
-     * whose facts they read. If there is one, pass each ontology to {@link #readFacts} too.
+     * whose facts they read. If there is one, pass the ontologies' facts with the {@link #factTerms} to {@link #addOntologyFacts} too.
      *
      * @param registrations by store key; at least the {@link #neededRecords}
      */
@@ -193,9 +191,13 @@ public final class Withdrawal {
         return Map.of(reader.namespace(), findable.filter());
     }
 
-    /** Reads the facts of an ontology, which may link a provider to those of a host, or replace them. */
-    public void readFacts(Ontology ontology, MemoryBudget memory, Runnable checkDeadline) {
-        ontologyFacts.addAll(new StatedFacts(closure, factTerms, checkDeadline).readFacts(ontology, memory));
+    public Set<String> factTerms() {
+        return factTerms;
+    }
+
+    /** The facts of the ontologies may link a provider to those of a host, or replace them. */
+    public void addOntologyFacts(List<StatedFacts.Fact> facts) {
+        ontologyFacts.addAll(facts);
     }
 
     /** Returns the filters for the instances that may have a description, in the namespaces that answer a verdict's stranded callers that infer. */

@@ -125,8 +125,8 @@ public final class WithdrawalCheck {
         }
         OntologyRepository repository = guard.data().ontologies().repository();
         return scan(filters)
-                .thenCompose(done -> repository.readEach(
-                        (ontology, memory) -> withdrawal.readFacts(ontology, memory, checkDeadline)));
+                .thenCompose(done -> repository.readFacts(withdrawal.factTerms(), checkDeadline))
+                .thenAccept(withdrawal::addOntologyFacts);
     }
 
     private CompletionStage<ClusterLookups> callersOf(List<RegistrationView> leaving) {
