@@ -92,6 +92,21 @@ final class ScheduledBackupTest {
     }
 
     @Test
+    void restoreNamesTheBackupOfALostClusterAfterASecondRebuild() throws IOException {
+        for (String cluster : List.of("lost", "rebuilt", "rebuilt-again")) {
+            try (TestingNode node = TestingNode.start(folder.resolve(cluster))) {
+                register(node, cluster);
+                save(node);
+                if (cluster.equals("rebuilt-again")) {
+                    assertThat(keptFiles()).hasSize(2);
+                    assertThat(succeed(node, "snapshot restore " + backup).err())
+                            .contains(keptFiles().getFirst().getFileName().toString());
+                }
+            }
+        }
+    }
+
+    @Test
     void clusterReplacesItsOwnBackupAfterARestartUnlessItHasBecomeEmpty() throws IOException {
         try (TestingNode node = TestingNode.start(folder.resolve("data"))) {
             register(node, "orders-db");

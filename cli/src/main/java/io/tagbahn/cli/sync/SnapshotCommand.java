@@ -139,8 +139,12 @@ public final class SnapshotCommand {
             Snapshot snapshot = Snapshot.load(file);
             List<Path> earlier = KeptBackups.of(file);
             if (!earlier.isEmpty()) {
-                environment.printStatus(
-                        file + " has replaced an earlier backup; if it lacks your data, restore " + earlier.getLast());
+                // The newest one need not have the data, because a node may have restarted since the loss.
+                String which = earlier.size() == 1
+                        ? earlier.getFirst().toString()
+                        : "the last one from before the loss, among the " + earlier.size() + " files from "
+                                + earlier.getFirst() + " to " + earlier.getLast();
+                environment.printStatus(file + " has replaced an earlier backup; if it lacks your data, restore " + which);
             }
             SnapshotRestore.Result result;
             try (RegistryClient client = target.connect(environment)) {
