@@ -404,6 +404,14 @@ final class RdfDocument {
             }
         }
 
+        /** The stored format has no directives in N-Triples. */
+        @Override
+        public void version(String version) {
+            if (format == SourceFormat.N_TRIPLES) {
+                throw fail(BadDocument.anywhere("not valid N-Triples: VERSION is not part of RDF 1.1"));
+            }
+        }
+
         @Override
         public void prefix(String prefix, String iri) {
             // The parser keeps every prefix, however many there are.

@@ -11,11 +11,19 @@ import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.StorableOntology;
 import io.tagbahn.semantics.internal.sparql.CheckedQuery;
+import io.tagbahn.semantics.internal.syntax.BaseIri;
+import io.tagbahn.semantics.internal.syntax.ParseMeter;
+import io.tagbahn.semantics.internal.syntax.StoredXml;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.jena.graph.Node;
+import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.sparql.exec.QueryExec;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -89,6 +97,55 @@ final class StoredDocumentsTest {
                         new OntologyParser().parse(new Iri("urn:shop"), RdfFormat.RDF_XML, document.getBytes(UTF_8)))
                 .hasMessageContaining("line 4")
                 .hasMessageNotContaining("alias");
+    }
+
+    @Test
+    void rewrittenDocumentWithManyIdsFitsInASmallHeap() {
+        String classes = IntStream.range(0, 1000)
+                .mapToObj(number -> "<r:Bag r:ID='c" + number + "'/>")
+                .collect(Collectors.joining());
+        String document = XML + "<r:type r:resource='x:C'> </r:type></r:Description>" + classes + "</r:RDF>";
+        AtomicLong charged = new AtomicLong();
+
+        Ontology ontology = new OntologyParser()
+                .parse(
+                        new Iri("https://e.org/shop"),
+                        RdfFormat.RDF_XML,
+                        document.getBytes(UTF_8),
+                        List.of(),
+                        new ParseMeter(charged::addAndGet, _ -> {}));
+
+        assertThat(ontology.graph().contains(NodeFactory.createURI("https://e.org/shop#c999"), Node.ANY, Node.ANY))
+                .isTrue();
+        assertThat(charged).hasValueLessThan(5_000_000);
+    }
+
+    @Test
+    void rewritingDoesNotInflateText() {
+        String text = "\">".repeat(1000);
+        String document = XML + "<r:type r:resource='x:C'> </r:type><r:value>" + text + "]]&gt;</r:value>"
+                + "</r:Description></r:RDF>";
+
+        StoredXml xml = new StoredXml(document, BaseIri.of("urn:shop"), ParseMeter.unlimited());
+
+        assertThat(xml.text()).contains(text + "]]&#62;");
+    }
+
+    @Test
+    void jenaNeverResolvesAnOverlongReference() {
+        String document = XML.replace("urn:card", "../".repeat(3000)) + "</r:Description></r:RDF>";
+
+        StoredXml xml = new StoredXml(document, BaseIri.of("https://e.org/shop/v1"), ParseMeter.unlimited());
+
+        assertThat(xml.text()).doesNotContain("../");
+    }
+
+    @Test
+    void versionInNTriplesIsRefusedAsTheReleaseRefusesIt() {
+        byte[] document = "VERSION \"1.2\"\n<x:a> <x:p> <x:b> .\n".getBytes(UTF_8);
+
+        assertThatThrownBy(() -> new OntologyParser().parse(new Iri("urn:shop"), RdfFormat.N_TRIPLES, document))
+                .hasMessageContaining("VERSION");
     }
 
     /** RDF/XML is stored in the encoding of its file, and a restore uploads it again. */

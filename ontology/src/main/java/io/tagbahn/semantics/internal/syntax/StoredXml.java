@@ -52,6 +52,7 @@ public final class StoredXml {
     private @Nullable String declaredBase;
     private String text;
     private boolean isRewritten;
+    private boolean hasIds;
 
     /** @param text well-formed XML without entities of its own */
     public StoredXml(String text, BaseIri base, ParseMeter meter) {
@@ -190,6 +191,10 @@ public final class StoredXml {
                 boolean isRdf = parent.content == Content.ROOT && RDF.equals(namespace) && localName.equals("RDF");
                 name = name(namespace, localName, qName, written);
                 readBase(element, attributes.getValue(XML_NS_URI, "base"), parent.content, isRdf);
+                // Each base takes memory in Jena, so the elements that share one in the original text still do.
+                if (hasIds && (parent.content == Content.ROOT || attributes.getIndex(XML_NS_URI, "base") >= 0)) {
+                    declareBase(element, written);
+                }
                 if (isRdf) {
                     element.content = Content.NODES;
                     copyRootAttributes(attributes, written);
@@ -244,7 +249,11 @@ public final class StoredXml {
                 switch (attributes.getURI(i).equals(RDF) ? attributes.getLocalName(i) : "") {
                     case "about" -> value = isProperty ? value : reference(element, value);
                     case "resource", "type" -> value = reference(element, value);
-                    case "ID" -> declareBase(element, value, written);
+                    case "ID" -> {
+                        hasIds = true;
+                        resolve(element, "#" + value);
+                        declareBase(element, written);
+                    }
                     default -> {
                         // Other attributes hold no reference.
                     }
@@ -311,8 +320,7 @@ public final class StoredXml {
         }
 
         /** An {@code rdf:ID} cannot hold an alias, so its base gets one. */
-        private void declareBase(Element element, String id, Map<String, String> written) {
-            resolve(element, "#" + id);
+        private void declareBase(Element element, Map<String, String> written) {
             String base = alias(element.base.resolve("").str());
             if (!base.equals(element.writtenBase)) {
                 element.writtenBase = base;
@@ -334,6 +342,8 @@ public final class StoredXml {
         }
 
         private @Nullable IRIx byJena(Element element, String reference) {
+            // Jena removes dot segments in quadratic time, so it gets an alias for an overlong reference.
+            differs |= reference.length() > IriLimits.CHARS_MAX;
             try {
                 return differs || element.jenaBase == null ? null : element.jenaBase.resolve(reference);
             } catch (IRIException e) {

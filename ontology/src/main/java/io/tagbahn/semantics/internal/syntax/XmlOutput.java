@@ -82,9 +82,12 @@ final class XmlOutput {
     }
 
     private void escape(char c, boolean isInAttribute) {
-        boolean isPlain = (c == '\n' || c == '\t')
-                ? !isInAttribute
-                : (!Character.isISOControl(c) && "<>&\"\u2028".indexOf(c) < 0);
+        boolean isPlain = switch (c) {
+            case '\n', '\t', '"' -> !isInAttribute;
+            case '>' -> text.charAt(text.length() - 1) != ']'; // as in the end of a CDATA section
+            case '<', '&', '\u2028' -> false;
+            default -> !Character.isISOControl(c);
+        };
         if (!isPlain) {
             markup("&#" + (int) c + ";");
             return;
