@@ -123,6 +123,11 @@ class SparqlSelectorTest {
             { ?provider :offers/:fee ?f } GROUP BY ?provider HAVING (MIN(?f) < ?x) (COUNT(*) > ?x) | 1 | a
             { ?provider :offers/:fee ?f } GROUP BY ?provider ORDER BY SUM(?f * ?x)      | 2           | b a
             { VALUES ?provider { :tagged :card } FILTER (?x) }                          | true        | a tagged
+            { ?provider a :payment FILTER (?x != "de") }                                | "en"^^xsd:language | a b
+            { ?provider :beta true BIND (?x AS ?y) FILTER STRSTARTS(?y, "D"^^xsd:NCName) } | "DE-1"^^xsd:token | b
+            { ?provider :beta true FILTER (STRDT(?x, xsd:token) < "b") }                | "a"         | b
+            { ?provider :beta true . ?x :within* :nowhere }                             | :nowhere    | b
+            { ?provider :beta true FILTER EXISTS { ?x :within? :nowhere } }             | :nowhere    | b
             """)
     void valueIsBoundInEveryPartOfAQuery(String where, String value, String expected) {
         assertThat(names(selector(where).withTurtle("x", value))).isEqualTo(expected);

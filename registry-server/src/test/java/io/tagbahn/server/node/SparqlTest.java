@@ -190,6 +190,22 @@ class SparqlTest extends SparqlFixture {
     }
 
     @Test
+    void rdfXmlHasEveryIriThatATagMayBe() {
+        HttpResponse<String> answer =
+                get("CONSTRUCT { <urn:shop> tb:tag <HTTP://e.org:80/> } {}", "accept", "application/rdf+xml");
+        assertThat(answer.body()).contains("\"urn:shop\"", "\"HTTP://e.org:80/\"");
+    }
+
+    @Test
+    void invalidLanguageTagLeavesItsVariableUnbound() {
+        HttpResponse<String> answer = get(
+                "SELECT (STRLANG('a', ?tag) AS ?x) { VALUES ?tag { 'en GB' 'de' } }",
+                "accept",
+                "text/tab-separated-values");
+        assertThat(answer.body().lines()).containsExactly("?x", "", "\"a\"@de");
+    }
+
+    @Test
     void constructAndDescribeAreReadByTheStockClient() {
         try (QueryExecution execution = execution("DESCRIBE ?i { ?i tb:id \"c\" }")) {
             Model model = execution.execDescribe();

@@ -28,6 +28,7 @@ import org.apache.jena.sparql.engine.iterator.QueryIterRepeatApply;
 import org.apache.jena.sparql.engine.main.QC;
 import org.apache.jena.sparql.engine.main.solver.StageMatchTriple;
 import org.apache.jena.sparql.path.PathLib;
+import org.apache.jena.sparql.path.eval.PathEval;
 import org.apache.jena.util.iterator.ExtendedIterator;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,19 @@ sealed interface Access permits Access.JoinedPatterns, Access.JoinedPath, Access
                 return stage.apply(row);
             }
         };
+    }
+
+    /** Matches a path. Unlike in ARQ, a path of length zero leads from a given term to itself even if the graph lacks that term. */
+    static QueryIterator follow(TriplePath path, Binding row, ExecutionContext execution) {
+        Node start = Var.lookup(row, path.getSubject());
+        Node end = Var.lookup(row, path.getObject());
+        if (path.isTriple() || !start.isConcrete() || !start.sameValueAs(end)) {
+            return PathLib.execTriplePath(row, path, execution);
+        }
+        Iterator<Node> reached =
+                PathEval.eval(execution.getActiveGraph(), start, path.getPath(), execution.getContext());
+        return QueryIterPlainWrapper.create(
+                Iter.iter(reached).filter(end::sameValueAs).map(_ -> row), execution);
     }
 
     /** Keeps the rows that have the same terms as another row, and merges them with it. */
@@ -106,7 +120,7 @@ sealed interface Access permits Access.JoinedPatterns, Access.JoinedPath, Access
                         start.add(variable, term);
                     }
                 });
-                return merge(row, PathLib.execTriplePath(start.build(), path, execution), execution);
+                return merge(row, follow(path, start.build(), execution), execution);
             });
         }
 

@@ -18,6 +18,7 @@ import org.apache.jena.sparql.algebra.op.OpLabel;
 import org.apache.jena.sparql.algebra.op.OpLeftJoin;
 import org.apache.jena.sparql.algebra.op.OpMinus;
 import org.apache.jena.sparql.algebra.op.OpOrder;
+import org.apache.jena.sparql.algebra.op.OpPath;
 import org.apache.jena.sparql.algebra.op.OpSemiJoin;
 import org.apache.jena.sparql.algebra.op.OpTable;
 import org.apache.jena.sparql.core.Var;
@@ -101,6 +102,11 @@ final class BoundedExecutor extends OpExecutor {
         }
         return QueryIterPlainWrapper.create(
                 sorted.values().stream().flatMap(List::stream).iterator(), execCxt);
+    }
+
+    @Override
+    protected QueryIterator execute(OpPath path, QueryIterator input) {
+        return Access.forEach(input, execCxt, row -> Access.follow(path.getTriplePath(), row, execCxt));
     }
 
     @Override

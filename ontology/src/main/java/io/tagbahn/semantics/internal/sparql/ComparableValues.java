@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.sparql;
 
+import io.tagbahn.semantics.internal.syntax.RdfTerms;
 import java.util.Map;
 import javax.xml.datatype.DatatypeConstants;
 import org.apache.jena.datatypes.xsd.XSDDuration;
@@ -56,8 +57,14 @@ public final class ComparableValues {
                     throw new ExprEvalException("the duration is too long");
                 }
             });
+        } else if (value.isLangString()) {
+            // STRLANG takes any text, which a result could not express.
+            if (!RdfTerms.canBeLanguageTag(value.getLang())) {
+                throw new ExprEvalException("invalid language tag");
+            }
+            var _ = value.asNode(); // creating the node checks the tag's direction
         } else if (!value.isString() && !value.isNumber() && !value.isBoolean()) {
-            checkDatatype(value.asNode()); // creating the node also checks its language tag
+            checkDatatype(value.asNode());
         }
     }
 

@@ -238,7 +238,7 @@ final class Comparisons {
                 return copy(expression.getFunction(), this::bind, meter);
             }
             Var variable = expression.asVar();
-            return values.contains(variable) ? NodeValue.makeNode(values.get(variable)) : new Operand(variable);
+            return values.contains(variable) ? StringValues.parse(values.get(variable)) : new Operand(variable);
         }
 
         /** Returns whether a row meets the conditions, and reports its mismatches. */

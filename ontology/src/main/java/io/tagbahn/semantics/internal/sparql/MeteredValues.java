@@ -28,7 +28,6 @@ import org.apache.jena.sparql.expr.ExprFunction2;
 import org.apache.jena.sparql.expr.ExprFunction3;
 import org.apache.jena.sparql.expr.ExprFunctionN;
 import org.apache.jena.sparql.expr.ExprList;
-import org.apache.jena.sparql.expr.ExprTransformCopy;
 import org.apache.jena.sparql.expr.NodeValue;
 import org.apache.jena.sparql.expr.aggregate.Aggregator;
 import org.apache.jena.sparql.function.FunctionEnv;
@@ -40,7 +39,7 @@ import org.apache.jena.sparql.function.FunctionEnv;
  *
  * <p>It also turns whatever a function throws into SPARQL's expression error, which affects only the current row.
  */
-final class MeteredValues extends ExprTransformCopy {
+final class MeteredValues extends StringValues {
 
     private final Budget budget;
 
@@ -188,7 +187,7 @@ final class MeteredValues extends ExprTransformCopy {
                 budget.checkDeadline(); // a substring search is O(n * m) in the worst case
             }
             try {
-                return eval(evalFunction(row, environment));
+                return eval(corrected(evalFunction(row, environment)));
             } catch (ExprEvalException | QueryCancelledException | RegistryException e) {
                 throw e;
             } catch (RuntimeException e) {

@@ -14,7 +14,6 @@ import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.engine.binding.Binding;
-import org.apache.jena.sparql.expr.NodeValue;
 import org.apache.jena.util.iterator.ExtendedIterator;
 
 /**
@@ -74,6 +73,6 @@ public final class PatternKinds {
     }
 
     private static String kindOf(Node term) {
-        return term.isLiteral() ? SortKey.kindOf(NodeValue.makeNode(term)) : "an IRI";
+        return term.isLiteral() ? SortKey.kindOf(StringValues.parse(term)) : "an IRI";
     }
 }

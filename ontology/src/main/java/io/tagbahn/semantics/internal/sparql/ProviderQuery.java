@@ -282,7 +282,7 @@ public final class ProviderQuery {
         Map<List<@Nullable Node>, Group> byKey = new HashMap<>();
         graph.forEachRow(algebra, linksToProviders, values, budget, (provider, row) -> {
             budget.retainRow();
-            groupOf(row, byKey, NodeValue::makeNode)
+            groupOf(row, byKey, StringValues::parse)
                     .add(new Row(provider, List.of(), columnsOf(row, List.of(), term -> term)));
         });
         List<Group> groups = List.copyOf(byKey.values());

@@ -47,7 +47,7 @@ final class RowMemory {
     NodeValue keep(Node term) {
         return values.computeIfAbsent(term, first -> {
             charge(VALUE_BYTES + 2L * textOf(term).length());
-            return NodeValue.makeNode(term);
+            return StringValues.parse(term);
         });
     }
 

@@ -106,6 +106,11 @@ public final class RdfTerms extends FactoryRDFStd {
         return LANGUAGE_TAG.matcher(tag).matches();
     }
 
+    /** Returns whether a text has only the characters of a language tag. */
+    public static boolean canBeLanguageTag(String text) {
+        return text.chars().allMatch(c -> c == '-' || (c < 0x80 && Character.isLetterOrDigit(c)));
+    }
+
     /** Returns why an IRI is not allowed in a document, if it is not. */
     public static Optional<BadIri> problem(String iri) {
         if (iri.length() > IriLimits.CHARS_MAX) {
@@ -196,7 +201,7 @@ public final class RdfTerms extends FactoryRDFStd {
 
     @Override
     public Node createLangLiteral(String lexical, String language) {
-        if (!language.chars().allMatch(c -> c == '-' || (c < 0x80 && Character.isLetterOrDigit(c)))) {
+        if (!canBeLanguageTag(language)) {
             throw BadDocument.anywhere(Warnings.quoted(language) + " is not a language tag");
         }
         return super.createLangLiteral(unmask(lexical), language);

@@ -21,6 +21,9 @@ import org.apache.jena.riot.RDFParser;
 import org.apache.jena.shared.PrefixMapping;
 import org.apache.jena.sparql.algebra.Algebra;
 import org.apache.jena.sparql.algebra.Op;
+import org.apache.jena.sparql.algebra.TransformCopy;
+import org.apache.jena.sparql.algebra.Transformer;
+import org.apache.jena.sparql.algebra.op.OpPath;
 import org.apache.jena.sparql.core.DatasetGraphFactory;
 import org.apache.jena.sparql.engine.QueryIterator;
 import org.apache.jena.sparql.engine.binding.BindingFactory;
@@ -85,6 +88,12 @@ class ExactOptimizerTest {
                 var _ = rows.hasNext();
                 return rows;
             }
+
+            /* ARQ misses a path of length zero at a term that the graph lacks. */
+            @Override
+            protected QueryIterator execute(OpPath path, QueryIterator input) {
+                return Access.forEach(input, execCxt, row -> Access.follow(path.getTriplePath(), row, execCxt));
+            }
         });
         try {
             return Optional.of(rows(query, graph, context));
@@ -114,7 +123,10 @@ class ExactOptimizerTest {
     }
 
     private static List<String> rows(String query, Graph graph, Context context) {
-        Op compiled = Algebra.compile(QueryFactory.create(query));
+        Op parsed = Algebra.compile(QueryFactory.create(query));
+        Op compiled = context.isTrue(ARQ.optimization)
+                ? parsed
+                : Transformer.transform(new TransformCopy(), new StringValues(), parsed);
         // A selector also watches its comparisons.
         Op operation = context.isTrue(ARQ.optimization) && query.length() % 2 == 0
                 ? Watched.all(compiled, PrefixMapping.Standard)

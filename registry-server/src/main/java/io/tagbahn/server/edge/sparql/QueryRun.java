@@ -22,6 +22,7 @@ import org.apache.jena.irix.IRIException;
 import org.apache.jena.query.Query;
 import org.apache.jena.query.QueryFactory;
 import org.apache.jena.riot.RDFWriter;
+import org.apache.jena.riot.SysRIOT;
 import org.apache.jena.shared.InvalidPropertyURIException;
 import org.apache.jena.sparql.core.DatasetGraph;
 import org.apache.jena.sparql.core.DatasetGraphMapLink;
@@ -125,7 +126,11 @@ final class QueryRun {
             Graph graph = query.isConstructType() ? constructed() : described();
             graph.getPrefixMapping().setNsPrefixes(query.getPrefixMapping());
             try {
-                RDFWriter.source(graph).format(format.graph()).output(out);
+                // Jena would refuse IRIs that tags may be, such as urn:shop.
+                RDFWriter.source(graph)
+                        .format(format.graph())
+                        .set(SysRIOT.sysRdfWriterProperties, Map.of("allowBadURIs", "true"))
+                        .output(out);
             } catch (InvalidPropertyURIException | IRIException e) {
                 throw new InvalidArgument(
                         "accept", "the result has an IRI that RDF/XML cannot express; ask for text/turtle instead");
