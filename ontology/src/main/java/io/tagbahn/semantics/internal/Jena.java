@@ -2,6 +2,7 @@
 package io.tagbahn.semantics.internal;
 
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.SocketAddress;
@@ -9,9 +10,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.util.List;
 import java.util.Optional;
+import org.apache.jena.atlas.lib.CacheFactory;
 import org.apache.jena.http.HttpEnv;
 import org.apache.jena.riot.RIOT;
+import org.apache.jena.sparql.expr.NodeValue;
 import org.apache.jena.sys.JenaSystem;
+import org.slf4j.LoggerFactory;
 
 /** Initializes Apache Jena on first use, which takes most of a second. This class itself loads without Jena. */
 public final class Jena {
@@ -56,11 +60,12 @@ public final class Jena {
 
     /**
      * Initializes Jena and makes its default HTTP client reject every request in this process. This is a node's second
-     * line of defence; parsing fetches nothing either way. A library must not call it.
+     * line of defence; parsing fetches nothing either way. It also turns off ARQ's cache of values. A library must not call it.
      */
     public static void startOffline() {
         start();
         Offline.ensure();
+        Uncached.ensure();
     }
 
     /** Looks for a class of jena-arq and a method that it has had since 6.0, because version numbers do not survive repackaging. */
@@ -80,6 +85,25 @@ public final class Jena {
         static {
             JenaSystem.init();
             RIOT.init();
+        }
+
+        static void ensure() {}
+    }
+
+    /**
+     * ARQ keeps 10,000 values for the whole process, however long they are, so queries with long strings could fill the heap. It has
+     * no setting for that cache.
+     */
+    private static final class Uncached {
+
+        static {
+            try {
+                Field cache = NodeValue.class.getDeclaredField("nodeValueCache");
+                cache.setAccessible(true);
+                cache.set(null, CacheFactory.createNullCache());
+            } catch (ReflectiveOperationException e) {
+                LoggerFactory.getLogger(Jena.class).warn("cannot turn off Jena's cache of values: {}", e.toString());
+            }
         }
 
         static void ensure() {}

@@ -15,8 +15,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.query.QueryExecution;
 import org.apache.jena.query.ResultSetFormatter;
+import org.apache.jena.sparql.expr.NodeValue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -98,6 +100,15 @@ class SparqlLimitsTest extends SparqlFixture {
                 get(query.replace("CANARY", url).replace("FILE", file.toUri().toString())), reason);
         assertThat(CALLS_TO_CANARY).hasValue(0);
         assertThat(LOADED).hasValue(0);
+    }
+
+    /** The node runs in this JVM. Jena's cache would keep 10,000 values of any length. */
+    @Test
+    void valuesOfAQueryDoNotOutliveIt() {
+        assertThat(get("ASK { FILTER (STRLEN('a value') > 0) }").statusCode()).isEqualTo(200);
+
+        var term = NodeFactory.createLiteralString("a value");
+        assertThat(NodeValue.makeNode(term)).isNotSameAs(NodeValue.makeNode(term));
     }
 
     private static final AtomicInteger LOADED = new AtomicInteger();
