@@ -242,6 +242,11 @@ test('every page accepts the spellings of the manual and of descriptions', async
   await page.getByText('Watching 1 instance').waitFor();
 });
 
+test('a watch of a plain tag ignores the statements that have a term of that name', async () => {
+  await open('changes', { what: 'tag', q: 'fee' });
+  assert.match(await page.getByText(/^Watching/).textContent(), /^Watching 0 instances/);
+});
+
 test('a pattern and the parts of a description have labels that can be searched for', async () => {
   await open('query', { all: `* <${SHOP}#fee> *` });
   assert.equal(await page.locator('.box.asked > text').textContent(), '* fee *');

@@ -79,7 +79,8 @@ export const changes = {
       void poll(signal, STATUS_MILLIS, statuses(add, signal), problem => put(gap, problem ? 'Changes of status may be missing: ' + problem.message : null));
     } else if (q) {
       const watch = async () => {
-        const [full] = await resolve([q], 'query', signal);
+        // A plain word may be a tag that nobody has registered yet, even if a statement has a term of that name.
+        const [full] = what === 'tag' && !/[:\s<]/.test(q) ? [q] : await resolve([q], 'query', signal);
         const isPattern = terms(full).length === 3 && (what !== 'tag' || terms(full).includes('*'));
         const kind = isPattern ? 'statement' : what === 'tag' ? 'tag' : 'concept';
         await follow('/v1/watch', { [kind]: full, mode: kind !== 'tag' && (params.get('mode') ?? 'specialise') }, signal, answers(state, add, signal), told);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Writes out the short and prefixed names in what a person has typed. A name may be that of a term in an ontology, or of one
@@ -22,6 +23,9 @@ public final class SpellingResolver {
 
     /** The most terms that are kept for one name and position. */
     private static final int CANDIDATES_MAX = 100;
+
+    /** Tells an IRI such as {@code mailto:ops@shop.example} from a name whose prefix is misspelt. */
+    private static final Pattern IRI_SIGN = Pattern.compile(":[^:@/]*+[:@/]");
 
     /** What the texts are needed for. */
     public enum Purpose {
@@ -209,6 +213,7 @@ public final class SpellingResolver {
                 .findFirst()
                 .or(() -> known(name))
                 .or(() -> expanded.size() == 1 ? Optional.of(expanded.getFirst()) : Optional.empty())
+                .or(() -> expanded.isEmpty() && IRI_SIGN.matcher(name).find() ? Concepts.iri(name) : Optional.empty())
                 .orElseGet(() -> concepts.term(name.startsWith(":") ? withoutPrefix(name) : name)); // reports why
     }
 

@@ -123,6 +123,25 @@ final class ConsoleApiTest {
     }
 
     @Test
+    void revisionOutlastsARepeatedRegistration() {
+        web.put("/v1/instances/a", CARDS);
+        String shown = entityTag();
+
+        web.put("/v1/instances/a", CARDS);
+        assertThat(entityTag()).isEqualTo(shown);
+
+        web.put("/v1/instances/a", CARDS.replace("80", "81"));
+        assertThat(entityTag()).isNotEqualTo(shown);
+    }
+
+    @Test
+    void iriNeedsNoBracketsUnlessItLooksLikeAPrefixedName() {
+        assertThat(resolved("query", "did:example:1 * mailto:ops@shop.example"))
+                .isEqualTo("<did:example:1> * <mailto:ops@shop.example>");
+        assertThat(convert("query", List.of("* shpo:fee *")).status()).isEqualTo(400);
+    }
+
+    @Test
     void refusedRegistrationNamesTheIdThatTheNodeDerived() {
         assertThat(conditional("POST", "/v1/instances", "if-none-match", "*", CARDS)
                         .status())

@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.rest;
 
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
@@ -15,6 +16,7 @@ import io.tagbahn.server.service.lookup.RegistrationsService;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,10 +35,21 @@ final class InstancePreconditions {
         this.registrations = registrations;
     }
 
-    /** Returns a text that changes with a registration, its tags and its overrides, but not with its lease or health. */
+    /**
+     * Returns a text that changes with a registration's data and its overrides, but not with its lease or health. It ignores the
+     * generation, because some services repeat their registration instead of renewing it.
+     */
     static String revision(RegistrationView view) {
+        Instance instance = view.instance();
         List<Object> state = List.of(
-                view.generation(),
+                instance.serviceName(),
+                instance.address(),
+                new TreeMap<>(instance.namedPorts()),
+                instance.locality(),
+                instance.weight(),
+                new TreeMap<>(instance.metadata()),
+                instance.check(),
+                view.persistent(),
                 view.tags(),
                 view.operatorStatus(),
                 view.operatorReason(),
