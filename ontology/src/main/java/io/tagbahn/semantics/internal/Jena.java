@@ -60,7 +60,8 @@ public final class Jena {
 
     /**
      * Initializes Jena and makes its default HTTP client reject every request in this process. This is a node's second
-     * line of defence; parsing fetches nothing either way. It also turns off ARQ's cache of values. A library must not call it.
+     * line of defence; parsing fetches nothing either way. It also turns off ARQ's cache of values. Only nodes and
+     * routers call it, because a library must not change the settings of an application's Jena.
      */
     public static void startOffline() {
         start();

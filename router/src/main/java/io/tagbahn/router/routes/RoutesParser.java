@@ -12,6 +12,7 @@ import io.tagbahn.router.RateLimit;
 import io.tagbahn.router.RateLimiter;
 import io.tagbahn.router.Targets;
 import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.semantics.internal.Jena;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
 import io.tagbahn.text.yaml.YamlFormat;
@@ -258,6 +259,9 @@ final class RoutesParser {
         String rules = reasoner.isAbsent()
                 ? DeclaredSelection.REASONER_DEFAULT
                 : reasoner.text().strip();
+        if (!kinds.isEmpty()) {
+            Jena.startOffline(); // Jena would otherwise keep the values of 10,000 requests
+        }
         try {
             return Optional.of(
                     isQuery
