@@ -317,9 +317,9 @@ class NodeTest {
         assertThat(refusedArgument(() -> caller.register(query.setContext(new CallContext().setDeadlineMillis(-1))))
                         .field())
                 .isEqualTo("context.deadlineMillis");
-        assertThatThrownBy(() -> caller.members(new CallContext().setDeadlineMillis(-1)))
-                .isInstanceOf(Overloaded.class)
-                .hasMessageContaining("deadlineMillis");
+        assertThat(refusedArgument(() -> caller.members(new CallContext().setDeadlineMillis(-1)))
+                        .field())
+                .isEqualTo("context.deadlineMillis");
         assertThat(caller.allNames(10)).isEmpty();
     }
 

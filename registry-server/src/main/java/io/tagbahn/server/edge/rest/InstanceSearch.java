@@ -48,7 +48,7 @@ final class InstanceSearch {
     private final IsolationMarking marking;
 
     InstanceSearch(Services services, IsolationMarking marking) {
-        this.discovery = services.discovery().with(marking);
+        this.discovery = services.discovery();
         this.registrations = services.registrations();
         this.marking = marking;
     }
@@ -61,7 +61,7 @@ final class InstanceSearch {
     CompletionStage<DiscoverResult> byService(
             String service, InstanceStatus status, Where wanted, CallContext context) {
         return status == InstanceStatus.UP
-                ? discovery.instancesOf(service, wanted, context)
+                ? discovery.with(marking).instancesOf(service, wanted, context)
                 : collect(Optional.of(new ServiceName(service)), status, context);
     }
 
@@ -77,7 +77,7 @@ final class InstanceSearch {
             conditions.put("service", service);
             Where wanted = new Where(conditions);
             CompletionStage<PeersByTag> byTag = filter.statusOrUp() == InstanceStatus.UP
-                    ? discovery.tagDiscoverAll(service, tags, wanted, context)
+                    ? discovery.with(marking).tagDiscoverAll(service, tags, wanted, context)
                     : byTags(tags, filter.statusOrUp(), wanted, context);
             return byTag.exceptionally(Problems.ifNoPeers(new PeersByTag(Map.of(), DegradedReason.NONE)))
                     .thenApply(tagged -> intersection(service, named, tags, tagged));
@@ -102,7 +102,7 @@ final class InstanceSearch {
 
     CompletionStage<PeersByTag> byTags(List<String> tags, InstanceStatus status, Where wanted, CallContext context) {
         if (status == InstanceStatus.UP) {
-            return discovery.tagDiscover(tags, wanted, context);
+            return discovery.with(marking).tagDiscover(tags, wanted, context);
         }
         if (tags.size() > TAGS_MAX) {
             throw new InvalidArgument(
