@@ -250,7 +250,8 @@ public final class DemoCommand implements Callable<Integer> {
         client.ontologies().put(CaseStudy.ontology());
         narrate(
                 "",
-                "5. In the thesis's case study, hosts offer works (Obra), such as books (Livro) and films (Filme):",
+                "5. Tagbahn builds on a thesis, whose case study is in Portuguese. Its hosts offer works (Obra), such as",
+                "   books (Livro) and films (Filme), and each work has a genre (temUmGenero):",
                 "");
         List<List<String>> rows = new ArrayList<>();
         study.entries().forEach((instance, tags) -> {

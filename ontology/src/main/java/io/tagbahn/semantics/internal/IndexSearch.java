@@ -13,6 +13,7 @@ import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Term;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.internal.description.DescriptionText;
+import io.tagbahn.semantics.internal.description.OwnedIri;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -168,7 +169,7 @@ final class IndexSearch {
     }
 
     private void warnAbout(Term term, List<Diagnostic> diagnostics) {
-        if (term instanceof Iri iri && !closure.knows(iri)) {
+        if (term instanceof Iri iri && !closure.knows(iri) && !OwnedIri.isOwned(iri)) {
             work.spend(STEPS_PER_SUGGESTION);
             Diagnostic warning = Diagnostic.hint(closure.unknown(iri));
             if (!diagnostics.contains(warning)) {

@@ -100,6 +100,14 @@ class CaseStudyTest {
                 .containsExactly("no ontology knows <" + EX + "Poema>: it matches only itself");
     }
 
+    @Test
+    void generatedIriOfADescriptionIsNotReportedAsUnknown() {
+        TagPattern ofProvider = TagPattern.parse("<" + EX + "acme~d799b7aeeba765a5bb138-9> * *");
+
+        assertThat(index.match(MatchQuery.of(ofProvider)).diagnostics())
+                .noneMatch(diagnostic -> diagnostic.contains("no ontology knows"));
+    }
+
     private List<String> match(String pattern, MatchMode mode) {
         return index.match(MatchQuery.of(TagPattern.parse(pattern)).inMode(mode)).matches().stream()
                 .map(match -> match.degree() + " " + match.distance() + " " + match.tag())

@@ -223,7 +223,7 @@ final class InferenceImpact {
                 "The selection " + query + " of " + callers.phrase("caller", "callers") + " depends on "
                         + dependency.cause() + ".",
                 Optional.of(
-                        "The registry cannot run a caller's reasoning. Test each caller with the new ontology, and then pass its name to --ignore-caller."
+                        "The caller may lose hosts, and the registry cannot repeat all of its reasoning. Test each caller with the new ontology, and then pass its name to --ignore-caller."
                                 + " If 'tagbahn callers' shows that the selection is no longer in use, pass a shorter --callers-since."),
                 Optional.empty());
     }
