@@ -138,7 +138,8 @@ final class HarmfulChangeTest {
         succeed("ontology put", write(approved + ":purse :suspended true . :acme :approved true ."));
         ask("?provider :approved true FILTER NOT EXISTS { ?provider :suspended true }");
 
-        assertThat(run("ontology put", write(approved + ":purse :suspended true .")).err())
+        assertThat(run("ontology put", write(approved + ":purse :suspended true ."))
+                        .err())
                 .contains("loses its last host");
         succeed("ontology put", write(approved));
     }

@@ -144,7 +144,8 @@ public final class SnapshotCommand {
                         ? earlier.getFirst().toString()
                         : "the last one from before the loss, among the " + earlier.size() + " files from "
                                 + earlier.getFirst() + " to " + earlier.getLast();
-                environment.printStatus(file + " has replaced an earlier backup; if it lacks your data, restore " + which);
+                environment.printStatus(
+                        file + " has replaced an earlier backup; if it lacks your data, restore " + which);
             }
             SnapshotRestore.Result result;
             try (RegistryClient client = target.connect(environment)) {
