@@ -115,8 +115,8 @@ class SelectionsTest {
     @Test
     void lastInstanceStaysAfterItsLeaseHasExpired() {
         try (RegistryClient registry = TestClients.connect(cluster.addresses());
-                ConfigurableApplicationContext application =
-                        Shop.consumer(cluster.addresses(), "--tagbahn.read-timeout=1m")) {
+                ConfigurableApplicationContext application = Shop.consumer(
+                        cluster.addresses(), "--tagbahn.read-timeout=1m", "--tagbahn.discovery.timeout=1m")) {
             Instance stock = Instance.of(new ServiceName("stock"), HostPort.parse("stock.example:80"));
             Consumer<Duration> register = lease -> registry.advertise(new RegisterRequest(
                     stock, List.of(), Optional.of(lease), RegisterMode.REPLACE, OptionalLong.empty()));

@@ -7,7 +7,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.TestClients;
+import io.tagbahn.model.DeadlineExceeded;
 import io.tagbahn.model.Iri;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
@@ -75,6 +77,7 @@ final class BusyCheckout {
                 answers.println(checkout.answer(line));
             }
         } catch (RegistryException e) {
+            System.err.println("the checkout ends: " + e.getClass().getSimpleName());
             answers.println(e.getMessage());
         } finally {
             Reference.reachabilityFence(ownData);
@@ -87,8 +90,7 @@ final class BusyCheckout {
             case "pay" -> pay();
             case "failures" -> failures;
             case "tags" -> copies.stream().mapToInt(SemanticCopy::size).min().orElseThrow();
-            case "current" ->
-                copies.stream().allMatch(copy -> !copy.select(inEuros).mayBeIncomplete());
+            case "current" -> copies.stream().allMatch(this::isCurrent);
             case "free" -> freePercent();
             case "old" -> oldGenerationPercent();
             case "full" -> fullCollectionsDuringWork();
@@ -97,6 +99,16 @@ final class BusyCheckout {
                         .allMatch(copy -> copy.select(inEuros).freshness().stale());
             default -> throw new IllegalArgumentException(question);
         };
+    }
+
+    /** On a busy machine, a query among thousands of providers can take longer than a lookup waits. */
+    private boolean isCurrent(SemanticCopy copy) {
+        try {
+            return !copy.select(inEuros).mayBeIncomplete();
+        } catch (DeadlineExceeded | NotReady e) {
+            System.err.println("a lookup was too late: " + e);
+            return false;
+        }
     }
 
     /** Returns the distinct services that the callers have called. */

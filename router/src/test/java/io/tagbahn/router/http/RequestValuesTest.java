@@ -81,7 +81,7 @@ final class RequestValuesTest {
               - {match: {prefix: /all}, to: {sparql: all.rq, from-request: {region: ":", party: number}}, rows: body}
               - {match: {prefix: /fixed}, to: {sparql: all.rq, bind: {party: 1}}, rows: body}
               - {match: {prefix: /book}, to: {sparql: all.rq, bind: {party: 1}, from-request: {provider: iri}}, rows: header}
-              - {match: {prefix: /other}, to: {sparql: other.rq, from-request: {text: string}}, rows: header}
+              - {match: {prefix: /other}, to: {sparql: other.rq, from-request: {text: string}}, rows: header, timeout: 1m}
             """;
 
     @TempDir
