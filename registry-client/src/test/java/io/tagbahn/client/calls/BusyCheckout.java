@@ -7,9 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.TestClients;
-import io.tagbahn.model.DeadlineExceeded;
 import io.tagbahn.model.Iri;
-import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
@@ -105,8 +103,8 @@ final class BusyCheckout {
     private boolean isCurrent(SemanticCopy copy) {
         try {
             return !copy.select(inEuros).mayBeIncomplete();
-        } catch (DeadlineExceeded | NotReady e) {
-            System.err.println("a lookup was too late: " + e);
+        } catch (RegistryException e) {
+            System.err.println("a lookup failed: " + e);
             return false;
         }
     }
