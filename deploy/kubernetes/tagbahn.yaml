@@ -57,7 +57,7 @@ metadata:
     app.kubernetes.io/name: tagbahn
     app.kubernetes.io/part-of: tagbahn
   annotations:
-    tagbahn.io/template-checksum: "346a450fd25ee235"
+    tagbahn.io/template-checksum: "ca3c0584e5c64b9a"
 spec:
   serviceName: tagbahn-nodes
   replicas: 3
