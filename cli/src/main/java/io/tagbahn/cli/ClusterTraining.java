@@ -40,10 +40,9 @@ final class ClusterTraining {
 
     private static final Duration READY_MAX = Duration.ofSeconds(30);
     private static final Duration READY_POLL = Duration.ofMillis(20);
-    private static final int PROFILE_ROUNDS = 12;
 
-    /** A node's JVM compiles a method after 60 calls, and only compiled methods have an entry in the AOT cache. */
-    private static final int OTHER_API_ROUNDS = 100;
+    /** Later rounds load the classes of rarer paths, such as batches and retries. */
+    private static final int FULL_ROUNDS = 12;
 
     private static final int CALLS_PER_BURST = 40;
     private static final int TAGS_PER_CALL = 10;
@@ -55,20 +54,20 @@ final class ClusterTraining {
         this.client = client;
     }
 
-    /** @param profiles whether to use every API and repeat the calls; otherwise one round loads the common classes */
-    static void run(Path data, boolean profiles) {
-        try (Node first = start(data, "node-1", profiles ? ApiTraining.SETTINGS : Map.of());
+    /** @param isFull whether to use every API and repeat the calls; otherwise one round loads the common classes */
+    static void run(Path data, boolean isFull) {
+        try (Node first = start(data, "node-1", isFull ? ApiTraining.SETTINGS : Map.of());
                 Node second = start(data, "node-2", joining(first));
                 Node third = start(data, "node-3", joining(first));
                 RegistryClient client = TrainingRun.connect(first)) {
             awaitReady(List.of(first, second, third));
             ClusterTraining training = new ClusterTraining(client);
-            for (int round = 0; round < (profiles ? PROFILE_ROUNDS : 1); round++) {
+            for (int round = 0; round < (isFull ? FULL_ROUNDS : 1); round++) {
                 training.registerAndDiscover(round);
             }
             await(client.membersAsync());
             training.infer();
-            if (profiles) {
+            if (isFull) {
                 useOtherApis(first);
             }
         } catch (RegistryException | IOException e) {
@@ -93,12 +92,10 @@ final class ClusterTraining {
     }
 
     private static void useOtherApis(Node node) throws IOException {
-        for (int round = 0; round < OTHER_API_ROUNDS; round++) {
-            ApiTraining.send(node, ApiTraining.HTTP);
-            ApiTraining.send(node, ApiTraining.CONSUL);
-            ApiTraining.send(node, ApiTraining.EUREKA);
-            ApiTraining.resolve(node);
-        }
+        ApiTraining.send(node, ApiTraining.HTTP);
+        ApiTraining.send(node, ApiTraining.CONSUL);
+        ApiTraining.send(node, ApiTraining.EUREKA);
+        ApiTraining.resolve(node);
     }
 
     private static void awaitReady(List<Node> nodes) {
