@@ -127,7 +127,7 @@ function catalogue(state, add, signal) {
   return (/** @type {{ added: string[], removed: string[], more: boolean, reset: boolean }} */ page) => {
     if (page.reset) {
       if (!filling) {
-        add('gap', 'The list of entries was read anew. What was added or removed meanwhile is not listed.');
+        add('gap', 'The list of entries was read again. What was added or removed meanwhile is not listed.');
       }
       there = 0;
       filling = true;
