@@ -20,7 +20,6 @@ import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.graph.Triple;
-import org.apache.jena.query.ARQ;
 import org.apache.jena.query.Query;
 import org.apache.jena.query.QueryFactory;
 import org.apache.jena.rdf.model.Model;
@@ -28,6 +27,8 @@ import org.apache.jena.rdf.model.ModelFactory;
 import org.apache.jena.rdf.model.RDFList;
 import org.apache.jena.riot.Lang;
 import org.apache.jena.riot.RDFParser;
+import org.apache.jena.sparql.ARQConstants;
+import org.apache.jena.sparql.algebra.optimize.RewriteFactory;
 import org.apache.jena.sparql.exec.QueryExec;
 import org.apache.jena.vocabulary.OWL;
 import org.apache.jena.vocabulary.RDF;
@@ -37,7 +38,7 @@ import org.apache.jena.vocabulary.SKOS;
 /**
  * Says which hosts a selector should choose, with bare Jena on the documents as they were written. Each host is judged on a graph of its
  * own: the ontologies, its statements, and the statements of other hosts about the resources of which it says nothing. ARQ runs without
- * its optimizer.
+ * its optimizer, and compares values as {@link OracleValues} tells it.
  */
 public final class SelectorOracle {
 
@@ -138,7 +139,7 @@ public final class SelectorOracle {
     private void entail(Triple fact, Graph entailed) {
         for (Node predicate : above(fact.getPredicate())) {
             for (Node object : predicate.equals(TYPE) ? above(fact.getObject()) : Set.of(fact.getObject())) {
-                entailed.add(nameOf(fact.getSubject()), nameOf(predicate), nameOf(object));
+                entailed.add(nameOf(fact.getSubject()), nameOf(predicate), OracleValues.oneForm(nameOf(object)));
             }
         }
     }
@@ -173,7 +174,7 @@ public final class SelectorOracle {
                 Node provider = rename(":" + host.provider());
                 try (QueryExec execution = QueryExec.graph(graph)
                         .query(query)
-                        .set(ARQ.optimization, false)
+                        .set(ARQConstants.sysOptimizerFactory, (RewriteFactory) _ -> OracleValues::rewrite)
                         .build()) {
                     execution.select().forEachRemaining(row -> {
                         if (provider.equals(row.get("provider"))) {
@@ -192,9 +193,6 @@ public final class SelectorOracle {
     }
 
     private static double valueOf(Optional<Node> fee) {
-        return fee.map(Node::getLiteralLexicalForm)
-                .filter(text -> text.matches("-?[0-9]+(\\.[0-9]+)?"))
-                .map(text -> new BigDecimal(text).doubleValue())
-                .orElse(Double.POSITIVE_INFINITY);
+        return fee.flatMap(OracleValues::numberOf).map(BigDecimal::doubleValue).orElse(Double.POSITIVE_INFINITY);
     }
 }

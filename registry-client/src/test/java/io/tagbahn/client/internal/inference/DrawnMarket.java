@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.riot.out.NodeFmtLib;
+import org.apache.jena.vocabulary.XSD;
 
 /** Draws the ontologies, the hosts and the queries of a market of payment providers. */
 final class DrawnMarket {
@@ -39,6 +40,8 @@ final class DrawnMarket {
             :card rdfs:subClassOf :payment . :EURO owl:equivalentClass :EUR .
             :web-payment rdfs:subClassOf :payment ; owl:equivalentClass <https://schema.org/PaymentService> .
             """;
+
+    private static final String VERSION_OF = "<http://www.w3.org/ns/prov#specializationOf>";
 
     record Host(SelectorOracle.Host written, List<String> tags, String text) {}
 
@@ -68,6 +71,37 @@ final class DrawnMarket {
 
     private String pick(String... choices) {
         return choices[random.nextInt(choices.length)];
+    }
+
+    private String fee() {
+        return random.nextInt(8) == 0 ? "'free'" : number(pick("0.1", "0.5", "0.9", "2", "9", "10", "11"));
+    }
+
+    /** Spells a number with any type, or as a string. */
+    private String number(String digits) {
+        String padded = digits + (digits.contains(".") ? "0" : ".00");
+        return pick(
+                digits,
+                padded,
+                "0" + digits,
+                digits + "e0",
+                typed(padded, "float"),
+                typed(digits, digits.contains(".") ? "decimal" : "int"),
+                "'" + digits + "'",
+                "'" + padded + "'");
+    }
+
+    /** Draws a date or a time around one midnight, with or without a zone. */
+    private String time() {
+        String day = pick("2030-01-01", "2030-01-02");
+        String zone = pick("", "", "Z", "+02:00", "-11:00");
+        return random.nextBoolean()
+                ? typed(day + zone, "date")
+                : typed(day + pick("T00:00:00", "T02:00:00.0", "T23:00:00") + zone, "dateTime");
+    }
+
+    private static String typed(String text, String type) {
+        return "'" + text + "'^^<" + XSD.NS + type + ">";
     }
 
     private String provider() {
@@ -103,19 +137,22 @@ final class DrawnMarket {
                 random.nextInt(6) == 0 ? offer + " :offeredBy " + provider : provider + " :offers " + offer));
         if (random.nextInt(6) > 0 || offer.startsWith("_")) {
             facts.add(offer + " :currency " + pick(":EUR", ":EUR", ":EURO", ":USD"));
-            facts.add(offer
-                    + pick(" :fee ", " :fee ", " :price ")
-                    + pick("0.1", "0.5", "0.9", "2", "11", "'10.00'", "'9.00'", "'free'"));
+            facts.add(offer + pick(" :fee ", " :fee ", " :price ") + fee());
         }
         for (String optional : List.of(
-                provider + " :days " + pick("1", "3", "9"),
-                provider + " :days 1",
+                provider + " :days " + number(pick("1", "3", "10")),
+                provider + " :days " + number("1"),
+                provider + " :until " + time(),
+                provider + " :until " + time(),
                 provider + " :via :bank",
                 pick(provider + " :suspended true", provider + " :partner " + provider()),
                 pick(":bank :zone :EU", ":bank :zone :US", ":bank :note 'x'"))) {
             if (random.nextInt(3) == 0) {
                 facts.add(optional);
             }
+        }
+        if (isDescribed) {
+            facts.add(provider + " :flatFee " + fee() + " ; :upTo " + amount());
         }
         // The description of a provider may come with further plain tags.
         String described = isDescribed ? String.join(" .\n", facts) + " ." : "";
@@ -138,6 +175,9 @@ final class DrawnMarket {
                         tags.add(NodeFmtLib.strNodesNT(fact.getSubject(), fact.getPredicate(), fact.getObject())));
         Graph statements = SelectorOracle.parse("");
         Stream.of(described, plain).forEach(text -> document(text).find().forEach(statements::add));
+        if (isDescribed) {
+            document(provider + " " + VERSION_OF + " " + provider + " .").find().forEach(statements::add);
+        }
         return new Host(
                 new SelectorOracle.Host(port, provider.substring(1), isDescribed, statements),
                 tags,
@@ -174,7 +214,39 @@ final class DrawnMarket {
         return where + pick(" FILTER (?provider != ?other) }", " FILTER (?provider NOT IN (?other, :p9)) }");
     }
 
+    /** Returns a group of patterns that asks about versions, binds {@code ?fee}, and has the parameter {@code ?amount}. */
+    String whereAboutVersions() {
+        return "{ ?provider " + VERSION_OF + " ?name ; :flatFee ?fee ; :upTo ?max FILTER ("
+                + pick(
+                                "?provider = # || ?amount <= ?max",
+                                "# != ?provider && ?amount > 0 || ?amount = ?max",
+                                "?provider IN (#, :p9) || ?amount <= ?max",
+                                "?provider NOT IN (#, ?amount)")
+                        .replace("#", provider())
+                + ") }";
+    }
+
+    private String conditionOnValues() {
+        String operator = pick(" < ", " <= ", " = ", " != ", " >= ", " > ");
+        String days = number(pick("1", "3"));
+        return pick(
+                "?provider :days " + days + " .",
+                "?provider :days ?x# VALUES ?x# { " + days + " " + number("10") + " }",
+                "?provider :days ?x# FILTER (?x#" + operator + days + ")",
+                "?provider :days ?x# FILTER (?x# * 0.5 + " + days + operator + "3.5)",
+                "{ ?provider :days ?x# BIND (?x# / 1.0 AS ?y#) } { ?provider :days ?y# }",
+                "FILTER (?fee" + operator + number(pick("0.1", "9")) + ")",
+                "?provider :until " + time() + " .",
+                "?provider :until ?x# FILTER (?x#" + operator + time() + ")",
+                "FILTER NOT EXISTS { ?provider :until ?x# FILTER (?x#" + operator + time() + ") }",
+                "{ SELECT ?provider { ?provider :days ?x# } GROUP BY ?provider HAVING (SUM(?x#) > 2) }",
+                "{ SELECT ?provider { ?provider :offers [] OPTIONAL { ?provider :days ?x# } } ORDER BY ?x# ?provider LIMIT 2 }");
+    }
+
     private String condition(int part) {
+        if (random.nextInt(5) < 2) {
+            return conditionOnValues().replaceAll("(?<=\\?[xy])#", Integer.toString(part));
+        }
         return pick(
                         "FILTER NOT EXISTS { ?provider :suspended true }",
                         "MINUS { ?provider :suspended true }",
@@ -198,6 +270,10 @@ final class DrawnMarket {
                         "{ SELECT ?provider { ?provider :days ?x# } GROUP BY ?provider HAVING (COUNT(*) = 1) }",
                         "{ SELECT (MAX(?x#) AS ?y#) { [] :days ?x# } } ?provider :days ?z# FILTER (?z# < ?y#)")
                 .replace("#", Integer.toString(part));
+    }
+
+    String amount() {
+        return number(pick("5", "20", "100"));
     }
 
     String currency() {

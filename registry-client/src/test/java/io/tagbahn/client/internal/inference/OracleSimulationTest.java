@@ -39,22 +39,23 @@ final class OracleSimulationTest {
 
     private static final long SEED = Long.getLong("oracle.seed", 1);
     private static final int MARKETS = Integer.getInteger("oracle.markets", 8);
-    private static final int QUERIES = 4;
+    private static final int QUERIES = 5;
     private static final int STEPS = 8;
 
     private static final Map<String, SparqlSelector> PARSED = new HashMap<>();
 
     /** A query with values. */
-    private record Asked(String where, String currency, String other, String limit) {
+    private record Asked(String where, String currency, String other, String amount, String limit) {
 
         SparqlSelector selector() {
-            return PARSED.computeIfAbsent(where + " ORDER BY ?fee" + limit, TestShop::selector)
-                    .withTurtle("currency", currency)
-                    .withTurtle("other", other);
+            SparqlSelector parsed = PARSED.computeIfAbsent(where + " ORDER BY ?fee" + limit, TestShop::selector);
+            return where.contains("?amount")
+                    ? parsed.withTurtle("amount", amount)
+                    : parsed.withTurtle("currency", currency).withTurtle("other", other);
         }
 
         String withValues() {
-            return where.replace("?currency", currency).replace("?other", other);
+            return where.replace("?currency", currency).replace("?other", other).replace("?amount", amount);
         }
     }
 
@@ -92,7 +93,8 @@ final class OracleSimulationTest {
         // A plain tag about another provider counts as a statement about it only if some query reads its predicate.
         inference.follow(TestShop.selector("{ ?provider :suspended true }"));
         for (int i = 0; i < QUERIES; i++) {
-            Asked asked = new Asked(market.where(), market.currency(), ":p9", i % 2 == 0 ? " LIMIT 1" : "");
+            String where = i < QUERIES - 1 ? market.where() : market.whereAboutVersions();
+            Asked asked = new Asked(where, market.currency(), ":p9", market.amount(), i % 2 == 1 ? " LIMIT 1" : "");
             followed.put(asked, inference.follow(asked.selector()));
         }
         inference.node.tagDelays = () -> Duration.ofMillis(random.nextInt(100));
@@ -158,7 +160,11 @@ final class OracleSimulationTest {
             String currency = market.currency();
             for (int other = 0; other < 12; other++) {
                 Asked next = new Asked(
-                        asked.where(), other < 7 ? currency : market.currency(), ":p" + other % 5, asked.limit());
+                        asked.where(),
+                        other < 7 ? currency : market.currency(),
+                        ":p" + other % 5,
+                        market.amount(),
+                        asked.limit());
                 // In an outage, a query without a known host has no answer.
                 check(
                         "a new value",
