@@ -14,6 +14,7 @@ import io.tagbahn.semantics.internal.sparql.BoundValues;
 import io.tagbahn.semantics.internal.sparql.CheckedQuery;
 import io.tagbahn.semantics.internal.sparql.ProviderQuery;
 import io.tagbahn.semantics.internal.sparql.RequiredPatterns;
+import io.tagbahn.semantics.internal.view.CanonicalTerms;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.Sha256;
 import io.tagbahn.text.TextFile;
@@ -431,6 +432,9 @@ public final class SparqlSelector implements HostQuery {
         Map<String, Term> row = new LinkedHashMap<>();
         for (String variable : query.selected()) {
             Term term = found.getOrDefault(variable, values.get(variable));
+            if (term instanceof Literal && !found.containsKey(variable)) {
+                term = BoundValues.toTerm(CanonicalTerms.of(FactInput.nodeOf(term)));
+            }
             if (term != null) {
                 row.put(variable, term);
             }

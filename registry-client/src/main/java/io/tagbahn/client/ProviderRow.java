@@ -83,7 +83,7 @@ public final class ProviderRow {
     }
 
     /**
-     * Returns an IRI without angle brackets, or the text of a literal in canonical form, such as {@code 4.5} for the decimal 4.50.
+     * Returns an IRI without angle brackets, or the text of a literal. A number has plain digits and no trailing zeros, such as {@code 4.5}.
      *
      * @param variable its name, with or without the question mark
      */

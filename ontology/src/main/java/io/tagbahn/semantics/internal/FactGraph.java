@@ -342,8 +342,7 @@ public final class FactGraph {
 
     private QueriedGraph queriedBy(SparqlSelector selector) {
         Views names = viewsFor(selector).views();
-        // Only the text shows whether a literal may be one of schema.org's dates.
-        boolean renamesTerms = selector.text().contains("://schema.org/");
+        boolean renamesTerms = false;
         for (String iri : selector.query().iris()) {
             Node term = Vocabulary.node(iri);
             renamesTerms |= !names.termFor(term).equals(term);

@@ -148,7 +148,7 @@ final class HostViews {
                 return; // the link from a version leads to what all hosts say
             }
             Set<Triple> triples = new LinkedHashSet<>(common.computeIfAbsent(resource, this::commonTriples));
-            implied(statements).filter(this::isInGraph).forEach(triples::add);
+            implied(statements).filter(graph::contains).forEach(triples::add);
             // The subjects of a description stay, but the original IRI has the statements of all hosts.
             List<Node> subjects = own.containsKey(resource)
                     ? own.get(resource).subjects().stream()
@@ -174,18 +174,10 @@ final class HostViews {
                     .forEach(triples::add);
             reasoner.ontologyFacts().find(subject, Node.ANY).stream()
                     .flatMap(reasoner.hierarchy()::implied)
-                    .filter(this::isInGraph)
+                    .filter(graph::contains)
                     .forEach(triples::add);
         }
         return triples;
-    }
-
-    /** A literal of a custom datatype equals no other instance of itself, so only its spelling is compared. */
-    private boolean isInGraph(Triple triple) {
-        return graph.contains(triple)
-                || (triple.getObject().isLiteral()
-                        && graph.stream(triple.getSubject(), triple.getPredicate(), Node.ANY)
-                                .anyMatch(triple::equals));
     }
 
     private Stream<Triple> implied(Collection<String> statements) {

@@ -8,6 +8,7 @@ import io.tagbahn.semantics.internal.local.DescriptionGraph;
 import io.tagbahn.semantics.internal.local.FactGroups;
 import io.tagbahn.semantics.internal.local.PersistentMap;
 import io.tagbahn.semantics.internal.local.SharedTriples;
+import io.tagbahn.semantics.internal.view.CanonicalTerms;
 import io.tagbahn.semantics.internal.view.Versions;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,6 +26,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
+import org.apache.jena.graph.GraphMemFactory;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.rdf.model.ModelFactory;
@@ -78,12 +80,14 @@ final class LocalConclusions {
         List<String> all = facts.without(attribution::isWithheld);
         FactInput input = new FactInput(all, reasoner, ownStatements());
         Batch batch = new Batch();
-        Graph shared = ModelFactory.createDefaultModel().getGraph();
+        Graph shared = GraphMemFactory.createDefaultGraphSameTerm();
         ReasonerSetup.WholeRun run = reasoner.run(
                 input,
                 all.size(),
                 memory,
-                withGraph ? Optional.of(triple -> batch.addTriple(triple, shared::add)) : Optional.empty());
+                withGraph
+                        ? Optional.of(CanonicalTerms.into(triple -> batch.addTriple(triple, shared::add)))
+                        : Optional.empty());
         ReasonerSetup.Inference inference = run.inference();
         this.graph =
                 withGraph ? Optional.of(new DescriptionGraph(inference.view().apply(shared))) : Optional.empty();
@@ -214,7 +218,7 @@ final class LocalConclusions {
                         data,
                         sharedOrder,
                         term -> !batch.isShared(term),
-                        graph.map(any -> triple -> batch.addTriple(triple, shared -> {})),
+                        graph.map(any -> CanonicalTerms.into(triple -> batch.addTriple(triple, shared -> {}))),
                         budget);
             });
         } catch (InvalidArgument e) {

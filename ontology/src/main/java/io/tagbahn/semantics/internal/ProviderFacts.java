@@ -10,6 +10,7 @@ import io.tagbahn.semantics.internal.description.DescriptionText;
 import io.tagbahn.semantics.internal.description.Facts;
 import io.tagbahn.semantics.internal.description.OwnedIri;
 import io.tagbahn.semantics.internal.rules.PredicateSet;
+import io.tagbahn.semantics.internal.view.CanonicalTerms;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,10 +21,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
-import org.apache.jena.rdf.model.ModelFactory;
 import org.apache.jena.riot.out.NodeFmtLib;
 
 /** Lists what a reasoner knows about the providers of one host: what is stated, what it concludes, and which tags it leaves out. */
@@ -46,11 +45,8 @@ public final class ProviderFacts {
 
     private final Set<Node> subjects = new LinkedHashSet<>();
 
-    /** The facts that the host has registered. Unlike a set, a model's graph compares them as the reasoner's does. */
-    private final Graph registered = ModelFactory.createDefaultModel().getGraph();
-
-    /** The same facts as text, because a graph does not find a literal whose datatype Jena does not know. */
-    private final Set<String> registeredSpellings = new HashSet<>();
+    /** The facts that the host has registered, as a selector sees them. */
+    private final Set<Triple> registered = new HashSet<>();
 
     private ProviderFacts(TermClosure closure, PredicateSet queried) {
         this.queried = queried;
@@ -98,8 +94,7 @@ public final class ProviderFacts {
         if (isRead) {
             Triple fact = FactInput.tripleOf(tag.spelling());
             subjects.add(fact.getSubject());
-            registered.add(fact);
-            registeredSpellings.add(spelling(fact));
+            registered.add(CanonicalTerms.of(fact));
         }
         if (Facts.isLinkToOriginal(tag)) {
             return;
@@ -141,7 +136,7 @@ public final class ProviderFacts {
                             subject,
                             triple.getPredicate(),
                             originals.getOrDefault(triple.getObject(), triple.getObject())))
-                    .filterDrop(triple -> registered.contains(triple) || registeredSpellings.contains(spelling(triple)))
+                    .filterDrop(registered::contains)
                     .forEach(triple -> addKnown(triple, described.contains(subject), graph));
         }
     }
@@ -156,7 +151,8 @@ public final class ProviderFacts {
         if (graph.isInOntology(triple)
                 || graph.isInOntology(Triple.create(original, triple.getPredicate(), triple.getObject()))) {
             stated.add("stated: " + text + ", by an ontology");
-        } else if (!closure.facts().orElseThrow().contains(text)) {
+        } else if (!closure.facts().orElseThrow().contains(text)
+                && !closure.facts().orElseThrow().containsValue(triple)) {
             if (!isTrivial(triple)) {
                 concluded.add("concluded: " + text);
             }

@@ -5,6 +5,7 @@ import io.tagbahn.model.MatchMode;
 import io.tagbahn.semantics.internal.description.Facts;
 import io.tagbahn.semantics.internal.local.TransitiveGraph;
 import io.tagbahn.semantics.internal.rules.PredicateSet;
+import io.tagbahn.semantics.internal.view.CanonicalTerms;
 import io.tagbahn.semantics.internal.view.SchemaOrg;
 import io.tagbahn.semantics.internal.view.Synonyms;
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ final class RegistryHierarchy {
         Node subject = fact.getSubject();
         return Stream.concat(Stream.of(fact.getPredicate()), aboveProperty(fact.getPredicate()).stream())
                 .flatMap(predicate -> Stream.concat(
-                                Stream.of(fact.getObject()),
+                                Stream.of(CanonicalTerms.of(fact.getObject())),
                                 predicate.equals(RDF.Nodes.type)
                                         ? aboveType(fact.getObject()).stream()
                                         : Stream.empty())

@@ -8,12 +8,16 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.internal.description.Facts;
 import io.tagbahn.semantics.internal.description.OwnedIri;
 import io.tagbahn.semantics.internal.local.PersistentMap;
+import io.tagbahn.semantics.internal.view.CanonicalTerms;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.jena.graph.Triple;
+import org.apache.jena.riot.out.NodeFmtLib;
 
 /** The tags that a reasoner has read as facts, for the explanations of a {@link TermClosure}. Immutable. */
 final class TagFacts {
@@ -68,6 +72,15 @@ final class TagFacts {
                         >= 0;
     }
 
+    /** Returns whether a tag has a literal with the value of this triple's, however it is spelled. */
+    boolean containsValue(Triple fact) {
+        String prefix = NodeFmtLib.strNodesNT(fact.getSubject(), fact.getPredicate()) + " \"";
+        return startingWith(prefix)
+                .map(FactInput::tripleOf)
+                .map(CanonicalTerms::of)
+                .anyMatch(fact::equals);
+    }
+
     /** Returns the tags about a subject, and then those about the nodes that its description refers to, as steps of an explanation. */
     List<String> stepsAbout(String subject) {
         List<String> facts = new ArrayList<>();
@@ -84,13 +97,12 @@ final class TagFacts {
     }
 
     private void addAbout(String subject, List<String> facts) {
-        String prefix = "<" + subject + "> ";
+        startingWith("<" + subject + "> ").limit(SHOWN_MAX - facts.size()).forEach(facts::add);
+    }
+
+    private Stream<String> startingWith(String prefix) {
         List<String> spellings = listFor(prefix);
-        int next = -Collections.binarySearch(spellings, prefix) - 1;
-        while (next < spellings.size()
-                && facts.size() < SHOWN_MAX
-                && spellings.get(next).startsWith(prefix)) {
-            facts.add(spellings.get(next++));
-        }
+        return spellings.subList(-Collections.binarySearch(spellings, prefix) - 1, spellings.size()).stream()
+                .takeWhile(spelling -> spelling.startsWith(prefix));
     }
 }

@@ -11,6 +11,7 @@ import io.tagbahn.semantics.internal.description.OwnedIri;
 import io.tagbahn.semantics.internal.local.PersistentMap;
 import io.tagbahn.semantics.internal.rules.PredicateSet;
 import io.tagbahn.semantics.internal.rules.RuleTerms;
+import io.tagbahn.semantics.internal.view.CanonicalTerms;
 import io.tagbahn.semantics.internal.view.Synonyms;
 import io.tagbahn.semantics.internal.view.Versions;
 import java.util.Collection;
@@ -18,9 +19,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.apache.jena.graph.Graph;
+import org.apache.jena.graph.GraphMemFactory;
+import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
-import org.apache.jena.rdf.model.ModelFactory;
 
 /** Runs a reasoner over one version of the ontologies, together with the tags of a namespace. Immutable and thread-safe. */
 public final class TagReasoner {
@@ -138,12 +141,23 @@ public final class TagReasoner {
             PersistentMap<String, List<String>> parts,
             boolean withGraph,
             MemoryBudget memory) {
-        // A model's graph compares literals by value, so a query's 0.40 matches a tag's canonical 0.4.
-        Optional<Graph> entailed =
-                withGraph ? Optional.of(ModelFactory.createDefaultModel().getGraph()) : Optional.empty();
+        return conclude(facts, parts, withGraph ? Optional.of(CanonicalTerms::into) : Optional.empty(), memory);
+    }
+
+    /** @param literals present if the graph is wanted; it may convert the triples on their way into the graph */
+    Conclusions conclude(
+            Collection<String> facts,
+            PersistentMap<String, List<String>> parts,
+            Optional<UnaryOperator<Consumer<Triple>>> literals,
+            MemoryBudget memory) {
+        Optional<Graph> entailed = literals.map(_ -> GraphMemFactory.createDefaultGraphSameTerm());
         OwnStatements own = new OwnStatements(sharedAmong(facts), parts);
         FactInput input = new FactInput(facts, this, own);
-        ReasonerSetup.WholeRun run = run(input, facts.size(), memory, entailed.map(graph -> graph::add));
+        ReasonerSetup.WholeRun run = run(
+                input,
+                facts.size(),
+                memory,
+                entailed.map(graph -> literals.orElseThrow().apply(graph::add)));
         ReasonerSetup.Derivation derived = run.derivation();
         TermClosure closure = compile(
                 derived, input.types(), new TagFacts(input.accepted(), PersistentMap.empty(), input.incomplete()));
@@ -200,7 +214,11 @@ public final class TagReasoner {
     }
 
     boolean isInOntology(Triple triple) {
-        return ontologies.stream().anyMatch(ontology -> ontology.graph().contains(triple));
+        Node object = triple.getObject().isLiteral() ? Node.ANY : triple.getObject();
+        return ontologies.stream()
+                .flatMap(ontology -> ontology.graph().stream(triple.getSubject(), triple.getPredicate(), object))
+                .map(CanonicalTerms::of)
+                .anyMatch(triple::equals);
     }
 
     ReasonerSetup reasoning() {

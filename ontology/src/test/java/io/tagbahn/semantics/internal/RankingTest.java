@@ -100,20 +100,21 @@ class RankingTest {
     @CsvSource(delimiter = '|', textBlock = """
             { ?provider :days ?d }                                                             | 1 / ?d     | c b a   | b c a
             { ?provider :days ?d }                                                             | ?d / (?d * 1e0) | b=c a | b=c a
-            { ?provider :days ?d }                                                             | 1e0 / ?d   | c b a   | a b c
+            { ?provider :days ?d }                                                             | 1e0 / ?d   | c b a   | b c a
+            { ?provider :days ?d }                                                             | xsd:double(1) / ?d | c b a | a b c
             { ?provider :days ?d BIND (1 / ?d AS ?e) }                                         | ?e         | c b a   | b c a
             (1 / ?d AS ?e) { ?provider :days ?d }                                              | ?e         | c b a   | b c a
-            { ?provider a :card OPTIONAL { ?provider :days ?d } }                              | ?d         | d a b c | c b a d
+            { ?provider a :card OPTIONAL { ?provider :days ?d } }                              | ?d         | a b c d | c b a d
             { ?provider a :card OPTIONAL { ?provider :days ?d } }                              | 1 / ?d     | c b a=d | b c a=d
-            { ?provider a :card OPTIONAL { ?provider :days ?d BIND (1 / ?d AS ?e) } }          | ?e         | d c b a | b c d a
-            { { ?provider :days ?d BIND (1 / ?d AS ?e) } UNION { ?provider a :card MINUS { ?provider :days [] } } } | ?e | d c b a | b c d a
-            { ?provider a :card OPTIONAL { SELECT ?provider (1 / ?d AS ?e) { ?provider :days ?d } } } | ?e  | d c b a | b c d a
-            { SELECT ?provider ?e { ?provider a :card OPTIONAL { ?provider :days ?d BIND (1 / ?d AS ?e) } } } | ?e | d c b a | b c d a
+            { ?provider a :card OPTIONAL { ?provider :days ?d BIND (1 / ?d AS ?e) } }          | ?e         | c b a=d | b c a=d
+            { { ?provider :days ?d BIND (1 / ?d AS ?e) } UNION { ?provider a :card MINUS { ?provider :days [] } } } | ?e | c b a=d | b c a=d
+            { ?provider a :card OPTIONAL { SELECT ?provider (1 / ?d AS ?e) { ?provider :days ?d } } } | ?e  | c b a=d | b c a=d
+            { SELECT ?provider ?e { ?provider a :card OPTIONAL { ?provider :days ?d BIND (1 / ?d AS ?e) } } } | ?e | c b a=d | b c a=d
             { ?provider :days ?d } GROUP BY ?provider                                          | SUM(1 / ?d) | c b a  | b c a
             { ?provider :days ?d } GROUP BY ?provider (1 / ?d AS ?e)                           | ?e         | c b a   | b c a
-            { ?provider :days ?d VALUES (?d ?e) { (0 1) (1 UNDEF) (2 2) } }                    | ?e         | b a c   | c a b
+            { ?provider :days ?d VALUES (?d ?e) { (0 1) (1 UNDEF) (2 2) } }                    | ?e         | a c b   | c a b
             """)
-    void failedKeyComesLastAndUnboundKeyKeepsItsPlace(String rows, String key, String ascending, String descending) {
+    void failedOrUnboundKeyComesLast(String rows, String key, String ascending, String descending) {
         assertThat(ranking(TestFacts.select(SHOP, rows + " ORDER BY ASC(" + key + ")")))
                 .isEqualTo(ascending);
         assertThat(ranking(TestFacts.select(SHOP, rows + " ORDER BY DESC(" + key + ")")))

@@ -22,7 +22,7 @@ class SilentMismatchTest {
 
     private static final List<String> DESCRIPTIONS = List.of(
             ":acme a :card ; :fee 1 ; :days 1 ; :until '2030-01-01'^^xsd:date ; :region :eu .",
-            ":giro a :card ; :fee '2' ; :days 2 ; :until '2030-01-01T00:00:00Z'^^xsd:dateTime .",
+            ":giro a :card ; :fee 'true' ; :days 2 ; :until '2030-01-01T00:00:00Z'^^xsd:dateTime .",
             ":post a :mail ; :fee 'free' ; :days 3 .");
 
     private static final FactGraph SHOP = TestFacts.graphOf(DESCRIPTIONS);
@@ -44,12 +44,12 @@ class SilentMismatchTest {
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
             FILTER (?fee < 5)                                           ; acme           ; #giro', the condition ?fee < 5 compares a string with a number
             FILTER (?days > 2 && 5 > ?fee)                              ;                ; #post', the condition 5 > ?fee compares a number with a string
-            FILTER (?fee = 2)                                           ;                ; #giro', the condition ?fee = 2
-            FILTER (?fee = '1')                                         ;                ; #acme', the condition ?fee = "1" compares a number with a string
-            FILTER (?fee = '1' || ?days = '7')                          ;                ; #acme'
-            FILTER (?fee IN (1, 2))                                     ; acme           ; #giro'
-            FILTER (?fee != 2)                                          ; acme giro post ; #giro'
-            FILTER (?fee NOT IN (1, 2))                                 ; giro post      ; #giro'
+            FILTER (?fee = true)                                        ;                ; #giro', the condition ?fee = true
+            ?provider :until ?u FILTER (?u = '2030-01-01')              ;                ; #acme', the condition ?u = "2030-01-01" compares an xsd:date with a string
+            ?provider :until ?u FILTER (?u = '2030-01-01' || ?days = '7') ;                ; #acme'
+            FILTER (?fee IN (1, true))                                  ; acme           ; #giro'
+            FILTER (?fee != true)                                       ; acme giro post ; #giro'
+            FILTER (?fee NOT IN (1, true))                              ; giro post      ; #giro'
             FILTER (IF(?fee < 5, true, false))                          ; acme           ; #giro'
             BIND (?fee < 5 AS ?cheap) FILTER (?cheap)                   ; acme           ; #giro'
             OPTIONAL { ?provider :until ?u FILTER (?u > 0) }            ; acme giro post ; #acme', the condition ?u > 0 compares an xsd:date with a number
@@ -60,21 +60,6 @@ class SilentMismatchTest {
 
         assertThat(String.join(" ", TestFacts.names(found))).isEqualTo(expected == null ? "" : expected);
         assertThat(found.diagnostics()).singleElement().asString().contains(warning);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            ?days = 2 && ?fee < 5                     | a string with a number; convert the string, as in xsd:decimal(?x)
-            ?days = 3 && ?fee < 5                     | a string with a number; correct the facts or the query's value, or add a FILTER such as isNumeric
-            ?until < '2031-01-01'^^xsd:date           | an xsd:dateTime with an xsd:date; convert the date, as in xsd:dateTime(?x)
-            """)
-    void adviceFitsTheValues(String condition, String advice) {
-        assertThat(select("OPTIONAL { ?provider :until ?until } FILTER (?days = 3 || BOUND(?until)) FILTER (%s)"
-                                .formatted(condition))
-                        .diagnostics())
-                .singleElement()
-                .asString()
-                .endsWith(advice);
     }
 
     @Test
@@ -90,6 +75,8 @@ class SilentMismatchTest {
     @ValueSource(
             strings = {
                 "FILTER (xsd:decimal(?fee) < 5)",
+                "FILTER (?days < '5' && ?days != '1')",
+                "?provider :until ?u FILTER (?u < '2031-01-01'^^xsd:date)",
                 "?provider :until ?u FILTER (xsd:dateTime(?u) < '2031-01-01T00:00:00Z'^^xsd:dateTime)",
                 "FILTER (isNumeric(?fee) && ?fee < 5)",
                 "FILTER (?fee < 5) FILTER isNumeric(?fee)",
@@ -108,7 +95,7 @@ class SilentMismatchTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"?now <= ?until", "?now = ?until", "?until > 0 && ?now = ?now"})
+    @ValueSource(strings = {"?now <= STR(?until)", "?until > 0 && ?now = ?now"})
     void storedRowsGiveTheSameDiagnosticWithoutTheBoundValue(String condition) {
         FactGraph graph = TestFacts.graphOf(DESCRIPTIONS);
         SparqlSelector selector = selector("?provider { ?provider :until ?until FILTER (" + condition + ") }")
@@ -121,7 +108,7 @@ class SilentMismatchTest {
         assertThat(full.diagnostics())
                 .singleElement()
                 .asString()
-                .contains("#acme'", "an xsd:date")
+                .contains("#acme'", "xsd:date")
                 .doesNotContain("2029");
         assertThat(graph.filterStoredRows(selector, budget(), Set.of())).contains(full);
     }

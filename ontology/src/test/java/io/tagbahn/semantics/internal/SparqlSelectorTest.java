@@ -117,7 +117,7 @@ class SparqlSelectorTest {
             { ?provider a :payment FILTER NOT EXISTS { ?provider :accepts ?x } }        | :EUR        | b
             { ?provider a :payment FILTER EXISTS { ?provider :days ?d FILTER (?d > ?x) } } | 5        | b
             { ?provider a :payment MINUS { ?provider :accepts+ ?x } }                   | :USD        | a
-            { ?provider a :payment OPTIONAL { ?provider :days ?d FILTER (?d < ?x) } } ORDER BY ?d | 5 | b a
+            { ?provider a :payment OPTIONAL { ?provider :days ?d FILTER (?d < ?x) } } ORDER BY ?d | 5 | a b
             { ?provider :days ?d BIND (?d * ?x AS ?e) FILTER (?e = 20) }                | 2           | b
             { { SELECT * { ?provider :days ?d FILTER (?d > ?x) } ORDER BY ?d LIMIT 1 } } | 1          | c
             { ?provider :offers/:fee ?f } GROUP BY ?provider HAVING (MIN(?f) < ?x) (COUNT(*) > ?x) | 1 | a

@@ -17,8 +17,8 @@ import org.apache.jena.util.iterator.ExtendedIterator;
 import org.apache.jena.util.iterator.WrappedIterator;
 
 /**
- * A graph of shared triples, together with the triples about descriptions, which can be replaced by subject. Like a model's graph, it
- * compares literals by value. Immutable and thread-safe.
+ * A graph of shared triples, together with the triples about descriptions, which can be replaced by subject.
+ * Immutable and thread-safe.
  */
 public final class DescriptionGraph extends GraphBase implements TripleCounts {
 
@@ -30,8 +30,8 @@ public final class DescriptionGraph extends GraphBase implements TripleCounts {
     private final PersistentMap<Node, Integer> countsByPredicate;
     private final PersistentMap<Node, List<Triple>> bySubject;
 
-    /** Sets of triples, by predicate and then by the value of the object. */
-    private final PersistentMap<Node, PersistentMap<Object, PersistentMap<Triple, Triple>>> byPredicate;
+    /** Sets of triples, by predicate and then by object. */
+    private final PersistentMap<Node, PersistentMap<Node, PersistentMap<Triple, Triple>>> byPredicate;
 
     /** @param shared must not change, and has no subject in common with the descriptions */
     public DescriptionGraph(Graph shared) {
@@ -43,7 +43,7 @@ public final class DescriptionGraph extends GraphBase implements TripleCounts {
             TripleCounts sharedCounts,
             PersistentMap<Node, Integer> countsByPredicate,
             PersistentMap<Node, List<Triple>> bySubject,
-            PersistentMap<Node, PersistentMap<Object, PersistentMap<Triple, Triple>>> byPredicate) {
+            PersistentMap<Node, PersistentMap<Node, PersistentMap<Triple, Triple>>> byPredicate) {
         this.shared = shared;
         this.sharedCounts = sharedCounts;
         this.countsByPredicate = countsByPredicate;
@@ -80,11 +80,11 @@ public final class DescriptionGraph extends GraphBase implements TripleCounts {
     /** Returns a graph in which each of these subjects has exactly the given triples, which may be none. */
     public DescriptionGraph with(Map<Node, List<Triple>> replacements) {
         var subjects = bySubject.edit();
-        Map<Node, Map<Object, PersistentMap.Editor<Triple, Triple>>> sets = new HashMap<>();
+        Map<Node, Map<Node, PersistentMap.Editor<Triple, Triple>>> sets = new HashMap<>();
         Function<Triple, PersistentMap.Editor<Triple, Triple>> setOf =
                 triple -> sets.computeIfAbsent(triple.getPredicate(), first -> new HashMap<>())
                         .computeIfAbsent(
-                                triple.getObject().getIndexingValue(),
+                                triple.getObject(),
                                 first -> triplesWith(objectsOf(triple.getPredicate()), triple.getObject())
                                         .edit());
         replacements.forEach((subject, triples) -> {
@@ -145,13 +145,13 @@ public final class DescriptionGraph extends GraphBase implements TripleCounts {
         return bySubject.getOrDefault(subject, List.of());
     }
 
-    private PersistentMap<Object, PersistentMap<Triple, Triple>> objectsOf(Node predicate) {
+    private PersistentMap<Node, PersistentMap<Triple, Triple>> objectsOf(Node predicate) {
         return byPredicate.getOrDefault(predicate, PersistentMap.empty());
     }
 
     private static PersistentMap<Triple, Triple> triplesWith(
-            PersistentMap<Object, PersistentMap<Triple, Triple>> objects, Node object) {
-        return objects.getOrDefault(object.getIndexingValue(), PersistentMap.empty());
+            PersistentMap<Node, PersistentMap<Triple, Triple>> objects, Node object) {
+        return objects.getOrDefault(object, PersistentMap.empty());
     }
 
     @Override
@@ -175,7 +175,7 @@ public final class DescriptionGraph extends GraphBase implements TripleCounts {
     }
 
     private static Iterator<Triple> candidates(
-            PersistentMap<Object, PersistentMap<Triple, Triple>> objects, Node object) {
+            PersistentMap<Node, PersistentMap<Triple, Triple>> objects, Node object) {
         return object.isConcrete()
                 ? triplesWith(objects, object).values()
                 : Iter.flatMap(objects.values(), PersistentMap::values);
@@ -189,7 +189,7 @@ public final class DescriptionGraph extends GraphBase implements TripleCounts {
     }
 
     /** Returns whether a term of a pattern matches a term of the graph. */
-    public static boolean matches(Node wanted, Node term) {
-        return !wanted.isConcrete() || wanted.sameValueAs(term);
+    private static boolean matches(Node wanted, Node term) {
+        return !wanted.isConcrete() || wanted.equals(term);
     }
 }

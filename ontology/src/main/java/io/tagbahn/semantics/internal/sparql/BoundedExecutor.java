@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.jena.atlas.iterator.Iter;
 import org.apache.jena.graph.Node;
 import org.apache.jena.sparql.algebra.Op;
 import org.apache.jena.sparql.algebra.op.OpAntiJoin;
@@ -92,6 +93,10 @@ final class BoundedExecutor extends OpExecutor {
     /** Sorts with a tree, because ARQ's merge sort throws if the values have no total order, such as dates of several types. */
     @Override
     protected QueryIterator execute(OpOrder order, QueryIterator input) {
+        if (budget.isForSelector()) {
+            List<Binding> unsorted = Iter.toList(exec(order.getSubOp(), input));
+            return QueryIterPlainWrapper.create(RowOrder.sort(unsorted, order.getConditions(), execCxt), execCxt);
+        }
         Map<Binding, List<Binding>> sorted = new TreeMap<>(new BindingComparator(order.getConditions(), execCxt));
         QueryIterator rows = exec(order.getSubOp(), input);
         try {
@@ -144,7 +149,7 @@ final class BoundedExecutor extends OpExecutor {
     /** Returns whether an aggregate keeps only one value per group. */
     private static boolean isSmall(ExprAggregator aggregated) {
         Aggregator aggregator = aggregated.getAggregator();
-        return SMALL.contains(aggregator.getClass());
+        return SMALL.contains((aggregator instanceof SelectorAggregate own ? own.standard : aggregator).getClass());
     }
 
     private static final class Rows extends QueryIteratorWrapper {

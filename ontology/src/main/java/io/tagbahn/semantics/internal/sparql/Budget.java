@@ -109,6 +109,11 @@ public final class Budget {
         return context;
     }
 
+    /** Returns whether the query is a selector's, whose values follow the {@link ValueOrder}. A node's own queries are standard SPARQL. */
+    boolean isForSelector() {
+        return isolatesRows;
+    }
+
     public long nanosLeft() {
         return endNanos - ticker.getAsLong();
     }

@@ -3,8 +3,9 @@ package io.tagbahn.semantics.internal.sparql;
 
 import io.tagbahn.semantics.internal.syntax.RdfTerms;
 import java.util.Map;
+import java.util.Set;
 import javax.xml.datatype.DatatypeConstants;
-import org.apache.jena.datatypes.xsd.XSDDuration;
+import org.apache.jena.datatypes.xsd.XSDDatatype;
 import org.apache.jena.graph.Node;
 import org.apache.jena.sparql.expr.ExprEvalException;
 import org.apache.jena.sparql.expr.NodeValue;
@@ -38,12 +39,15 @@ public final class ComparableValues {
             DatatypeConstants.SECONDS,
             (double) Integer.MAX_VALUE);
 
+    private static final Set<XSDDatatype> DURATIONS =
+            Set.of(XSDDatatype.XSDduration, XSDDatatype.XSDdayTimeDuration, XSDDatatype.XSDyearMonthDuration);
+
     private ComparableValues() {}
 
     /** Returns a literal, or throws {@link ExprEvalException} if it is such a value. */
     public static Node check(Node literal) {
         checkDatatype(literal);
-        if (literal.getLiteral().isWellFormed() && literal.getLiteralValue() instanceof XSDDuration) {
+        if (literal.getLiteral().isWellFormed() && DURATIONS.contains(literal.getLiteralDatatype())) {
             check(NodeValue.makeNode(literal));
         }
         return literal;

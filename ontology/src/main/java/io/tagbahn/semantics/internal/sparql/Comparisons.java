@@ -7,9 +7,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.jena.graph.Node;
 import org.apache.jena.sparql.algebra.Op;
 import org.apache.jena.sparql.algebra.OpVars;
@@ -20,16 +22,13 @@ import org.apache.jena.sparql.core.VarExprList;
 import org.apache.jena.sparql.engine.binding.Binding;
 import org.apache.jena.sparql.engine.binding.BindingFactory;
 import org.apache.jena.sparql.expr.E_Equals;
-import org.apache.jena.sparql.expr.E_GreaterThan;
-import org.apache.jena.sparql.expr.E_GreaterThanOrEqual;
-import org.apache.jena.sparql.expr.E_LessThan;
-import org.apache.jena.sparql.expr.E_LessThanOrEqual;
 import org.apache.jena.sparql.expr.E_LogicalAnd;
 import org.apache.jena.sparql.expr.E_LogicalNot;
 import org.apache.jena.sparql.expr.E_LogicalOr;
 import org.apache.jena.sparql.expr.E_NotEquals;
 import org.apache.jena.sparql.expr.E_NotOneOf;
 import org.apache.jena.sparql.expr.E_OneOf;
+import org.apache.jena.sparql.expr.E_OneOfBase;
 import org.apache.jena.sparql.expr.Expr;
 import org.apache.jena.sparql.expr.ExprEvalException;
 import org.apache.jena.sparql.expr.ExprFunction;
@@ -51,19 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Comparisons {
 
-    /** These compute no value, so any thread can evaluate them. */
-    private static final Set<Class<?>> OPERATORS = Set.of(
-            E_LessThan.class,
-            E_LessThanOrEqual.class,
-            E_GreaterThan.class,
-            E_GreaterThanOrEqual.class,
-            E_Equals.class,
-            E_NotEquals.class,
-            E_OneOf.class,
-            E_NotOneOf.class,
-            E_LogicalAnd.class,
-            E_LogicalOr.class,
-            E_LogicalNot.class);
+    private static final Set<Class<?>> CONNECTIVES = Set.of(E_LogicalAnd.class, E_LogicalOr.class, E_LogicalNot.class);
 
     /** A deeper condition stays in the query, because a calling thread may have a small stack. */
     private static final int DEPTH_MAX = 32;
@@ -103,8 +90,9 @@ final class Comparisons {
         return compared.removeAll(new QueryTerms(split.rest).read) ? of(rows, compared) : split;
     }
 
+    /** These compute no value, so any thread can evaluate them. */
     static boolean isOperator(Expr expression) {
-        return OPERATORS.contains(expression.getClass());
+        return CONNECTIVES.contains(expression.getClass()) || Mismatches.isComparison(expression);
     }
 
     /** A filter can be applied after the expressions of {@code SELECT} and {@code ORDER BY}, because they only add variables. */
@@ -179,13 +167,34 @@ final class Comparisons {
     private Expr withOperands(Expr expression, VarExprList bound) {
         if (expression.isVariable() && readsParameter(expression)) {
             return expression;
-        } else if (expression instanceof Watched || isOperator(expression)) {
-            return copy(expression.getFunction(), argument -> withOperands(argument, bound), new ExprTransformCopy());
+        } else if (namesProvider(expression) && expression instanceof E_OneOfBase list && readsParameter(list)) {
+            Map<Boolean, List<Expr>> elements =
+                    list.getRHS().getList().stream().collect(Collectors.partitioningBy(this::readsParameter));
+            Expr fixed = withOperands(new E_OneOf(list.getLHS(), new ExprList(elements.get(false))), bound);
+            Expr varying = new E_OneOf(list.getLHS(), new ExprList(elements.get(true)));
+            Expr either = new E_LogicalOr(fixed, withArguments(varying, bound));
+            return list instanceof E_NotOneOf ? new E_LogicalNot(either) : either;
+        } else if (expression instanceof Watched
+                || (isOperator(expression) && (!namesProvider(expression) || readsParameter(expression)))) {
+            return withArguments(expression, bound);
         }
         Var operand = Var.alloc(".operand" + operands.size());
         operands.add(operand);
         bound.add(operand, expression);
         return new ExprVar(operand);
+    }
+
+    private Expr withArguments(Expr operator, VarExprList bound) {
+        return copy(operator.getFunction(), argument -> withOperands(argument, bound), new ExprTransformCopy());
+    }
+
+    /** Such a comparison with anything but a parameter stays in the query, where {@link OriginalNames} finds it. */
+    private static boolean namesProvider(Expr call) {
+        Expr provider = new ExprVar(ProviderQuery.PROVIDER);
+        return call instanceof E_OneOfBase list
+                ? list.getLHS().equals(provider)
+                : (call instanceof E_Equals || call instanceof E_NotEquals)
+                        && call.getFunction().getArgs().contains(provider);
     }
 
     private static Expr copy(ExprFunction operator, UnaryOperator<Expr> argument, ExprTransform transform) {
@@ -213,7 +222,7 @@ final class Comparisons {
         return values;
     }
 
-    /** Returns a test of a row's operands, for one thread. ARQ evaluates it, with the same errors as in a filter. */
+    /** Returns a test of a row's operands, for one thread. It has the same errors as in a filter. */
     RowTest testOf(Binding values, Budget budget) {
         return new RowTest(values, budget);
     }

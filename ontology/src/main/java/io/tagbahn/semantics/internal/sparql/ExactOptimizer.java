@@ -69,6 +69,7 @@ final class ExactOptimizer implements Rewrite {
     private final Scopes scopes = new Scopes();
     private final PatternBlocks blocks;
     private final FunctionEnv environment;
+    private final boolean isForSelector;
 
     /** {@code COUNT(DISTINCT *)} would see the variables between the steps of a path. */
     private boolean keepsPaths;
@@ -76,6 +77,7 @@ final class ExactOptimizer implements Rewrite {
     ExactOptimizer(Context context, PatternOrder order) {
         this.blocks = new PatternBlocks(scopes, order);
         this.environment = new FunctionEnvBase(context);
+        this.isForSelector = order.isForSelector();
     }
 
     @Override
@@ -235,7 +237,9 @@ final class ExactOptimizer implements Rewrite {
                     .toList();
             return new OpOrder(plan(rows, input, Condition.take(last, any -> true)), keys);
         } else if (operation instanceof OpSlice slice) {
-            return limit(slice, plan(rows, input, List.of()));
+            // How a selector ranks depends on all values of a key, so it cannot drop rows early.
+            Op planned = plan(rows, input, List.of());
+            return isForSelector ? slice.copy(planned) : limit(slice, planned);
         }
         // A projection hides variables, and GRAPH changes the graph and sets a variable.
         Variables visible = scopes.of(operation).possible();
@@ -349,7 +353,8 @@ final class ExactOptimizer implements Rewrite {
             return call;
         }
         try {
-            NodeValue value = call.eval(BindingFactory.empty(), environment);
+            NodeValue value =
+                    (isForSelector ? SelectorFunctions.adapt(call) : call).eval(BindingFactory.empty(), environment);
             ComparableValues.check(value);
             return BoundedFunctions.digits(value) <= Budget.VALUE_CHARS_MAX ? value : call;
         } catch (RuntimeException e) {

@@ -3,20 +3,15 @@ package io.tagbahn.semantics.internal.sparql;
 
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.apache.jena.atlas.iterator.Iter;
-import org.apache.jena.datatypes.xsd.XSDDatatype;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
-import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.graph.impl.GraphBase;
 import org.apache.jena.sparql.algebra.Op;
@@ -39,11 +34,9 @@ import org.apache.jena.util.iterator.WrappedIterator;
  * at least the triples that meet the condition, and binds the variable to their own terms.
  *
  * @param keys constants, or variables of the input
- * @param isByValue whether the graph matches literals by value, like that of a selector
+ * @param isForSelector whether a string also equals the number that it spells
  */
-record Lookup(Triple pattern, Var variable, List<Expr> keys, boolean isByValue) implements Access {
-
-    private static final Pattern SPACE = Pattern.compile("[ \\t\\r\\n]+");
+record Lookup(Triple pattern, Var variable, List<Expr> keys, boolean isForSelector) implements Access {
 
     /** Returns what a condition compares a variable with, or nothing unless each of those is an IRI, a string or a known variable. */
     static List<Expr> keysOf(List<ExprFunction2> equalities, Var variable, Predicate<Var> isKnown) {
@@ -92,7 +85,6 @@ record Lookup(Triple pattern, Var variable, List<Expr> keys, boolean isByValue) 
     /** Returns terms that no triple matches twice, or empty if a key has equal values that the graph would not find. */
     private Optional<Set<Node>> termsFor(Binding row, ExecutionContext execution) {
         Set<Node> terms = new LinkedHashSet<>();
-        Set<Object> spelled = new HashSet<>();
         for (Expr key : keys) {
             Node term =
                     key.isVariable() ? row.get(key.asVar()) : key.getConstant().asNode();
@@ -100,27 +92,18 @@ record Lookup(Triple pattern, Var variable, List<Expr> keys, boolean isByValue) 
                 return Optional.empty();
             }
             terms.add(term);
-            if (term.isLiteral() && isByValue) {
-                // This finds the equal values of all types that are derived from xsd:string.
-                terms.add(NodeFactory.createLiteralDT(collapse(term.getLiteralLexicalForm()), XSDDatatype.XSDtoken));
-                // The condition rejects this, but with a diagnostic.
-                Mismatches.spelledBy(term.getLiteralLexicalForm())
-                        .filter(value -> spelled.add(value.getIndexingValue()))
-                        .ifPresent(terms::add);
+            if (term.isLiteral() && isForSelector) {
+                // The condition accepts a number, and rejects any other such value with a diagnostic.
+                Mismatches.spelledBy(term.getLiteralLexicalForm()).ifPresent(terms::add);
             }
         }
         return Optional.of(terms);
     }
 
-    /** Tokens that differ only in white space are one value. */
-    private static String collapse(String text) {
-        return SPACE.matcher(text).replaceAll(" ").trim();
-    }
-
     /** The default graph of a node has no strings of derived types, but its ontologies may have some. */
     private boolean findsStrings(ExecutionContext execution) {
         DatasetGraph dataset = execution.getDataset();
-        return isByValue
+        return isForSelector
                 || (!(dataset instanceof DynamicDatasets.DynamicDatasetGraph)
                         && Objects.equals(execution.getActiveGraph(), dataset.getDefaultGraph()));
     }
@@ -129,19 +112,9 @@ record Lookup(Triple pattern, Var variable, List<Expr> keys, boolean isByValue) 
         return new GraphBase() {
             @Override
             protected ExtendedIterator<Triple> graphBaseFind(Triple wanted) {
-                return WrappedIterator.create(Iter.flatMap(terms.iterator(), term -> search(graph, wanted, term)));
+                return WrappedIterator.create(Iter.flatMap(terms.iterator(), term -> graph.find(with(wanted, term))));
             }
         };
-    }
-
-    /** Jena's graph in memory may also find the literals of other types that have the same indexing value. */
-    private Iterator<Triple> search(Graph graph, Triple wanted, Node term) {
-        return graph.find(with(wanted, term))
-                .filterKeep(triple -> !term.isLiteral()
-                        || !variable.equals(pattern.getObject())
-                        || (triple.getObject().isLiteral()
-                                && term.getLiteral()
-                                        .sameValueAs(triple.getObject().getLiteral())));
     }
 
     /** Puts a term wherever the pattern has the variable. */

@@ -76,12 +76,12 @@ final class MeteredValues extends StringValues {
         }
         // Jena retains the labels passed to BNODE.
         boolean remembers = function.getFunctionSymbol().getSymbol().equalsIgnoreCase("bnode");
-        return new Metered(super.transform(function, remembers ? retained(argument) : argument), false);
+        return metered(super.transform(function, remembers ? retained(argument) : argument));
     }
 
     @Override
     public Expr transform(ExprFunction2 function, Expr first, Expr second) {
-        return new Metered(super.transform(function, first, second), false);
+        return metered(super.transform(function, first, second));
     }
 
     @Override
@@ -91,14 +91,19 @@ final class MeteredValues extends StringValues {
 
     @Override
     public Expr transform(ExprFunctionN function, ExprList arguments) {
-        return new Metered(super.transform(function, arguments), false);
+        return metered(super.transform(function, arguments));
+    }
+
+    private Expr metered(Expr call) {
+        return new Metered(budget.isForSelector() ? watcher.inValueOrder(SelectorFunctions.adapt(call)) : call, false);
     }
 
     /** Variables and constants are not charged, because their values are already in memory. */
     private Expr retained(Expr expression) {
-        return expression instanceof Metered meteredExpr && !BoundedFunctions.charges(meteredExpr.getArg())
+        Expr charged = expression instanceof Metered meteredExpr && !BoundedFunctions.charges(meteredExpr.getArg())
                 ? new Metered(meteredExpr.getArg(), true)
                 : expression;
+        return budget.isForSelector() ? SelectorFunctions.asTerm(charged) : charged;
     }
 
     private VarExprList retained(VarExprList expressions) {
@@ -153,7 +158,12 @@ final class MeteredValues extends StringValues {
         public Op transform(OpGroup group, Op rows) {
             List<ExprAggregator> aggregated = new ArrayList<>();
             for (ExprAggregator each : group.getAggregators()) {
-                aggregated.add(new ExprAggregator(each.getVar(), retained(each.getAggregator())));
+                Aggregator aggregator = retained(each.getAggregator());
+                if (budget.isForSelector()) {
+                    aggregator = SelectorAggregate.of(
+                            aggregator, group.getGroupVars().contains(ProviderQuery.PROVIDER));
+                }
+                aggregated.add(new ExprAggregator(each.getVar(), aggregator));
             }
             return new OpGroup(rows, retained(group.getGroupVars()), aggregated);
         }

@@ -4,6 +4,7 @@ package io.tagbahn.semantics.internal.sparql;
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.semantics.internal.sparql.Watched.Site;
 import io.tagbahn.semantics.internal.sparql.Watched.Verdict;
+import io.tagbahn.semantics.internal.view.CanonicalTerms;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -36,14 +37,13 @@ import org.apache.jena.sparql.expr.ExprList;
 import org.apache.jena.sparql.expr.ExprNotComparableException;
 import org.apache.jena.sparql.expr.NodeValue;
 import org.apache.jena.sparql.function.FunctionEnv;
-import org.apache.jena.sparql.util.NodeUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Notices the comparisons of one run that fail on the kinds of their values. Confined to the query's thread.
  *
- * <p>An order such as {@code <} fails if ARQ cannot compare the values. An equality of different kinds is often meant to be false, so
- * it counts only between a date and a time, or between a value and the string that spells it.
+ * <p>An order such as {@code <} fails if the {@link ValueOrder} cannot compare the values. An equality of different kinds is often meant to be false, so
+ * it counts only between a boolean, a date or a time and the string that spells it.
  */
 final class Mismatches {
 
@@ -97,12 +97,17 @@ final class Mismatches {
         return ORDERS.contains(expression.getClass())
                 || expression instanceof E_Equals
                 || expression instanceof E_NotEquals
-                || expression instanceof E_OneOfBase;
+                || expression instanceof E_OneOfBase
+                || expression instanceof Comparison;
     }
 
     /** Returns the number, boolean, date or time that a string spells. */
     static Optional<Node> spelledBy(String text) {
-        if (SortKey.spellsDecimal(text)) {
+        return typed(text).map(CanonicalTerms::of);
+    }
+
+    private static Optional<Node> typed(String text) {
+        if (ValueOrder.spellsDecimal(text)) {
             return Optional.of(NodeFactory.createLiteralDT(text, XSDDatatype.XSDdecimal));
         } else if (text.equals("true") || text.equals("false")) {
             return Optional.of(NodeFactory.createLiteralDT(text, XSDDatatype.XSDboolean));
@@ -115,34 +120,16 @@ final class Mismatches {
     }
 
     private static boolean isNearMiss(NodeValue one, NodeValue other) {
-        if (one.isString()) {
-            return (other.isNumber() || other.isBoolean() || other.hasDateTime())
-                    && NodeUtils.isSimpleString(one.asNode())
-                    && spelledBy(one.getString())
-                            .filter(term ->
-                                    term.getLiteral().sameValueAs(other.asNode().getLiteral()))
-                            .isPresent();
-        }
-        return one.isDate() && other.isDateTime();
+        return one.isString()
+                && (other.isBoolean() || other.hasDateTime())
+                && spelledBy(one.getString()).equals(Optional.of(CanonicalTerms.of(other.asNode())));
     }
 
     private static String kindsOf(NodeValue one, NodeValue other) {
-        String first = SortKey.kindOf(one);
-        String second = SortKey.kindOf(other);
-        return first + " with " + (first.equals(second) ? "one of another type or language" : second) + "; "
-                + conversionOf(one, other)
-                        .or(() -> conversionOf(other, one))
-                        .orElse("correct the facts or the query's value, or add a FILTER such as isNumeric");
-    }
-
-    /** Returns the advice to cast a value, if that makes it comparable with the other one. */
-    private static Optional<String> conversionOf(NodeValue value, NodeValue other) {
-        if (value.isString() && other.isNumber() && SortKey.spellsDecimal(value.getString())) {
-            return Optional.of("convert the string, as in xsd:decimal(?x)");
-        }
-        return value.isDate() && other.isDateTime()
-                ? Optional.of("convert the date, as in xsd:dateTime(?x)")
-                : Optional.empty();
+        String first = SortKey.kindOf(ValueOrder.asNumber(one));
+        String second = SortKey.kindOf(ValueOrder.asNumber(other));
+        return first + " with " + (first.equals(second) ? "one of another type or language" : second)
+                + "; correct the facts or the query's value, or add a FILTER such as isNumeric";
     }
 
     /** Hands the mismatches of the outer filter to a consumer, with their rows, instead of reporting them. */
@@ -186,6 +173,11 @@ final class Mismatches {
     /** Connects the marks of one plan with these mismatches. */
     final class Watcher {
         private final Map<Site, Check> checks = new HashMap<>();
+
+        /** Makes a comparison follow the {@link ValueOrder}, and returns any other call as it is. */
+        Expr inValueOrder(Expr call) {
+            return compared(call, /* isWatched= */ false);
+        }
 
         /** @param argument the mark's argument, after it was metered */
         Expr watch(Watched mark, Expr argument) {
@@ -242,12 +234,18 @@ final class Mismatches {
         for (Expr argument : call.getArgs()) {
             arguments.add(observe(argument, isDeep));
         }
-        if (call instanceof E_OneOfBase) {
-            return new Membership(new ExprList(arguments), call instanceof E_NotOneOf);
+        return compared(Expressions.withArguments(call, arguments), /* isWatched= */ true);
+    }
+
+    private Expr compared(Expr call, boolean isWatched) {
+        if (call instanceof E_OneOfBase list) {
+            boolean isNegated = call instanceof Membership own ? own.isNegated : call instanceof E_NotOneOf;
+            return new Membership(new ExprList(list.getArgs()), isNegated, isWatched);
+        } else if (call instanceof ExprFunction2 binary && isComparison(call)) {
+            ExprFunction2 operator = call instanceof Comparison own ? own.operator : binary;
+            return new Comparison(operator, binary.getArg1(), binary.getArg2(), isWatched);
         }
-        return isComparison(call)
-                ? new Comparison((ExprFunction2) call, arguments.get(0), arguments.get(1))
-                : Expressions.withArguments(call, arguments);
+        return call;
     }
 
     /** Evaluates a watched expression. */
@@ -337,23 +335,25 @@ final class Mismatches {
     private final class Comparison extends ExprFunction2 {
         private final ExprFunction2 operator;
         private final boolean isOrder;
+        private final boolean isWatched;
 
-        Comparison(ExprFunction2 operator, Expr one, Expr other) {
+        Comparison(ExprFunction2 operator, Expr one, Expr other, boolean isWatched) {
             super(one, other, "compared");
             this.operator = operator;
             this.isOrder = ORDERS.contains(operator.getClass());
+            this.isWatched = isWatched;
         }
 
         @Override
         public NodeValue eval(NodeValue one, NodeValue other) {
             try {
-                NodeValue result = operator.eval(one, other);
-                if (!isOrder && result.getBoolean() == (operator instanceof E_NotEquals)) {
+                NodeValue result = ValueOrder.test(operator, one, other);
+                if (isWatched && !isOrder && result.getBoolean() == (operator instanceof E_NotEquals)) {
                     noteUnequal(one, other, result.getBoolean());
                 }
                 return result;
             } catch (ExprNotComparableException e) {
-                if (isOrder) {
+                if (isWatched && isOrder) {
                     findings().incomparable = kindsOf(one, other);
                 }
                 throw e;
@@ -362,17 +362,19 @@ final class Mismatches {
 
         @Override
         public Expr copy(Expr one, Expr other) {
-            return new Comparison(operator, one, other);
+            return new Comparison(operator, one, other, isWatched);
         }
     }
 
     /** {@code IN} or {@code NOT IN}. */
     private final class Membership extends E_OneOf {
         private final boolean isNegated;
+        private final boolean isWatched;
 
-        Membership(ExprList arguments, boolean isNegated) {
+        Membership(ExprList arguments, boolean isNegated, boolean isWatched) {
             super(arguments);
             this.isNegated = isNegated;
+            this.isWatched = isWatched;
         }
 
         @Override
@@ -383,9 +385,9 @@ final class Mismatches {
             for (Expr element : getRHS()) {
                 try {
                     NodeValue other = element.eval(row, environment);
-                    if (NodeValue.sameValueAs(value, other)) {
+                    if (ValueOrder.areEqual(value, other)) {
                         return NodeValue.booleanReturn(!isNegated);
-                    } else if (value.getValueSpace() != other.getValueSpace()) {
+                    } else if (isWatched && value.getValueSpace() != other.getValueSpace()) {
                         others.add(other);
                     }
                 } catch (ExprEvalException e) {
@@ -401,7 +403,7 @@ final class Mismatches {
 
         @Override
         public Expr copy(ExprList arguments) {
-            return new Membership(arguments, isNegated);
+            return new Membership(arguments, isNegated, isWatched);
         }
     }
 }

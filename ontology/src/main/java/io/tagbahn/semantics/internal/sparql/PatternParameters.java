@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.sparql;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -67,15 +66,9 @@ final class PatternParameters {
         if (mergesSources && hasFixedSubject(values)) {
             return List.of();
         }
-        List<String> indexed = new ArrayList<>(occurrences.size());
-        occurrences.forEach((name, count) -> {
-            Node value = values.get(name);
-            // A pattern matches a literal by its value, whereas a join may compare terms.
-            if (value != null && (count == 1 ? StoredRows.Key.canHold(value) : value.isURI())) {
-                indexed.add(name);
-            }
-        });
-        return List.copyOf(indexed);
+        return occurrences.keySet().stream()
+                .filter(name -> values.contains(name))
+                .toList();
     }
 
     /** {@link OneSource} groups the patterns by subject, so it matters to it whether a value equals a subject. */

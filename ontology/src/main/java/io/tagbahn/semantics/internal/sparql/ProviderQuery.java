@@ -11,6 +11,7 @@ import io.tagbahn.semantics.internal.sparql.Comparisons.MismatchedRow;
 import io.tagbahn.semantics.internal.sparql.RowOrder.Group;
 import io.tagbahn.semantics.internal.sparql.RowOrder.Row;
 import io.tagbahn.semantics.internal.sparql.StoredRows.Collected;
+import io.tagbahn.semantics.internal.view.CanonicalTerms;
 import io.tagbahn.semantics.internal.view.Views;
 import io.tagbahn.text.Suggestions;
 import java.util.ArrayList;
@@ -88,7 +89,7 @@ public final class ProviderQuery {
         require(
                 query.getOffset() <= 0,
                 "an outer OFFSET is not supported; LIMIT already skips the providers that cannot take calls");
-        Op whole = Algebra.compile(query);
+        Op whole = Substitutions.rename(Algebra.compile(query), CanonicalTerms::of);
         this.terms = new QueryTerms(whole);
         require(
                 query.getProjectVars().contains(PROVIDER),
@@ -285,10 +286,10 @@ public final class ProviderQuery {
             groupOf(row, byKey, StringValues::parse)
                     .add(new Row(provider, List.of(), columnsOf(row, List.of(), term -> term)));
         });
-        List<Group> groups = List.copyOf(byKey.values());
+        List<Group> groups = order.sort(List.copyOf(byKey.values()));
         order.warnings(groups).forEach(warnings);
         warnOfMismatches(singletons, values, budget, warnings);
-        return RowOrder.ranks(order.sort(groups), row -> true);
+        return RowOrder.ranks(groups, row -> true);
     }
 
     static void warnOfMismatches(List<Var> singletons, Binding values, Budget budget, Consumer<Diagnostic> warnings) {
@@ -330,9 +331,9 @@ public final class ProviderQuery {
         });
         Binding values = fixed.build();
         RowMemory memory = new RowMemory(budget, comparisons.parameters.isEmpty() ? Long.MAX_VALUE : rowsMax, bytesMax);
-        Map<StoredRows.Key, Collected> buckets = new HashMap<>();
+        Map<List<Node>, Collected> buckets = new HashMap<>();
         BiFunction<Binding, Integer, Collected> addRow = (row, width) -> {
-            Collected bucket = buckets.computeIfAbsent(StoredRows.Key.of(row, indexed), _ -> {
+            Collected bucket = buckets.computeIfAbsent(StoredRows.keyOf(row, indexed), _ -> {
                 memory.addBucket();
                 return new Collected();
             });
@@ -356,9 +357,6 @@ public final class ProviderQuery {
                             comparisons.operandsOf(row, memory::keep),
                             columnsOf(row, indexed, memory::share)));
         });
-        require(
-                buckets.keySet().stream().flatMap(key -> key.terms().stream()).allMatch(StoredRows.Key::canHold),
-                "matches a literal for which there is no index, so its rows are not stored");
         // Whether a run meets such a mismatch depends on the rows that its values let through.
         require(
                 budget.mismatches.diagnostic().isEmpty(),
@@ -368,7 +366,7 @@ public final class ProviderQuery {
 
     /** Returns the rows that have the same sort keys as a new one. */
     private List<Row> groupOf(Binding row, Map<List<@Nullable Node>, Group> groups, Function<Node, NodeValue> parser) {
-        return groups.computeIfAbsent(order.keyOf(row), key -> RowOrder.groupOf(key, parser))
+        return groups.computeIfAbsent(order.keyOf(row), key -> order.groupOf(key, parser))
                 .rows();
     }
 }

@@ -5,34 +5,36 @@ import io.tagbahn.model.Diagnostic;
 import io.tagbahn.semantics.internal.sparql.ProviderQuery.FirstRow;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import javax.xml.datatype.DatatypeConstants;
+import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.apache.jena.atlas.iterator.Iter;
 import org.apache.jena.graph.Node;
-import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.query.Query;
 import org.apache.jena.query.SortCondition;
 import org.apache.jena.sparql.algebra.Op;
 import org.apache.jena.sparql.algebra.op.OpExtend;
 import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.engine.binding.Binding;
+import org.apache.jena.sparql.engine.binding.BindingComparator;
 import org.apache.jena.sparql.expr.Expr;
+import org.apache.jena.sparql.expr.ExprLib;
 import org.apache.jena.sparql.expr.NodeValue;
+import org.apache.jena.sparql.function.FunctionEnv;
 import org.apache.jena.sparql.util.NodeCmp;
 import org.jspecify.annotations.Nullable;
 
-/** The outer {@code ORDER BY} of a selector. It evaluates each sort key once for each row, and not for each comparison. Immutable. */
+/** The {@code ORDER BY} of a selector. It evaluates each sort key once for each row, and not for each comparison. Immutable. */
 final class RowOrder {
-
-    /** Stands for the value of an expression that has failed. */
-    private static final Node FAILED = NodeFactory.createBlankNode();
 
     /** Of several rows that tie, all callers thus choose the same one for a provider. */
     private static final Comparator<Row> BY_PROVIDER =
@@ -52,11 +54,12 @@ final class RowOrder {
      *
      * @param text the key as the query has it
      * @param variable holds its value
-     * @param hasFailed tells whether a row lacks the value because an expression has failed
+     * @param missing what a row without the value gets
      */
-    private record Key(String text, boolean isDescending, Var variable, Predicate<Binding> hasFailed) {}
+    private record Key(String text, Var variable, SortKey missing) {}
 
     private final List<Key> keys = new ArrayList<>();
+    private final Comparator<List<SortKey>> byKeys;
 
     /** The unsorted rows, with the variables that {@link #keyOf} reads. */
     final Op rows;
@@ -67,18 +70,14 @@ final class RowOrder {
         for (int i = 0; i < conditions.size(); i++) {
             Expr expression = conditions.get(i).getExpression();
             Var variable = expression.isVariable() ? expression.asVar() : Var.alloc(".key" + i);
-            Predicate<Binding> hasFailed = row -> true;
             if (!expression.isVariable()) {
                 extended = OpExtend.create(extended, variable, expression);
-            } else if (!KeyAssignments.isAlwaysTried(extended, variable)) {
-                Var marker = Var.alloc("tried." + i); // a named variable, so that DISTINCT keeps it
-                extended = KeyAssignments.mark(extended, variable, marker);
-                hasFailed = row -> row.contains(marker);
             }
-            boolean isDescending = conditions.get(i).getDirection() == Query.ORDER_DESCENDING;
-            keys.add(new Key(texts.get(i), isDescending, variable, hasFailed));
+            SortKey missing = KeyAssignments.isAlwaysTried(extended, variable) ? SortKey.FAILED : SortKey.UNBOUND;
+            keys.add(new Key(texts.get(i), variable, missing));
         }
         this.rows = extended;
+        this.byKeys = comparatorOf(conditions);
     }
 
     int keyCount() {
@@ -89,55 +88,41 @@ final class RowOrder {
     List<@Nullable Node> keyOf(Binding row) {
         List<@Nullable Node> terms = new ArrayList<>(keys.size());
         for (Key key : keys) {
-            Node term = row.get(key.variable);
-            terms.add(term == null && key.hasFailed.test(row) ? FAILED : term);
+            terms.add(row.get(key.variable));
         }
         return terms;
     }
 
     /** Returns an empty group for a result of {@link #keyOf}. */
-    static Group groupOf(List<@Nullable Node> terms, Function<Node, NodeValue> parser) {
+    Group groupOf(List<@Nullable Node> terms, Function<Node, NodeValue> parser) {
         List<SortKey> key = new ArrayList<>(terms.size());
         for (Node term : terms) {
-            key.add(
-                    term == null
-                            ? SortKey.UNBOUND
-                            : FAILED.equals(term) ? SortKey.FAILED : SortKey.of(parser.apply(term)));
+            key.add(term == null ? keys.get(key.size()).missing : SortKey.of(parser.apply(term)));
         }
         return new Group(key, new ArrayList<>(1));
     }
 
-    /**
-     * Returns whether sorting leaves any subset of the groups in the order that it would have alone. Durations have no total
-     * order, and nor have times of day with and without a zone.
-     */
-    boolean isTotal(List<Group> groups) {
-        for (int i = 0; i < keys.size(); i++) {
-            Set<String> types = new HashSet<>();
-            for (Group group : groups) {
-                NodeValue value = group.key().get(i).value();
-                if (value != null && value.hasDateTime()) {
-                    boolean hasZone = value.getDateTime().getTimezone() != DatatypeConstants.FIELD_UNDEFINED;
-                    types.add(value.getDatatypeURI() + hasZone);
-                }
-                if (types.size() > 1 || (value != null && value.isDuration())) {
-                    return false;
-                }
-            }
-        }
-        return true;
+    /** Returns whether any subset of the groups keeps its order, which it may not if only some of them show that a key has versions. */
+    boolean isStable(List<Group> groups) {
+        return IntStream.range(0, keys.size()).allMatch(i -> {
+            List<SortKey> values =
+                    groups.stream().map(group -> group.key().get(i)).toList();
+            return values.stream().noneMatch(key -> key.versionVote() > 0)
+                    || values.stream()
+                            .allMatch(key -> key.versionVote() > 0
+                                    || (key.versionVote() == 0
+                                            && key.asVersion().version() == null));
+        });
     }
 
     /** Sorts the groups by their keys, merges those that tie, and sorts the rows of each by their providers. */
     List<Group> sort(List<Group> groups) {
-        // Without a total order, the result depends on the order of the input.
-        List<Group> input = isTotal(groups)
-                ? groups
-                : groups.stream().sorted(RowOrder::compareTerms).toList();
-        // Unlike List.sort, a tree does not throw if there is no total order.
-        Map<List<SortKey>, Group> sorted = new TreeMap<>(this::compare);
-        for (Group group : input) {
-            sorted.merge(group.key(), group, (first, next) -> {
+        UnaryOperator<List<SortKey>> ranked =
+                rankingOf(groups, Group::key, group -> group.rows().size());
+        Map<List<SortKey>, Group> sorted = new TreeMap<>(byKeys);
+        for (Group group : groups) {
+            List<SortKey> key = ranked.apply(group.key());
+            sorted.merge(key, new Group(key, group.rows()), (first, next) -> {
                 first.rows().addAll(next.rows());
                 return first;
             });
@@ -182,23 +167,52 @@ final class RowOrder {
         return result;
     }
 
-    private int compare(List<SortKey> one, List<SortKey> other) {
-        int result = 0;
-        for (int i = 0; result == 0 && i < keys.size(); i++) {
-            result = one.get(i).compare(other.get(i), keys.get(i).isDescending);
+    /** Sorts the rows of a subquery in the same way. As in ARQ, the terms of the rows decide between those that tie. */
+    static Iterator<Binding> sort(List<Binding> rows, List<SortCondition> conditions, FunctionEnv environment) {
+        record Keyed(List<SortKey> key, Binding row) {}
+        List<Keyed> keyed = new ArrayList<>(rows.size());
+        for (Binding row : rows) {
+            List<SortKey> key = new ArrayList<>(conditions.size());
+            for (SortCondition condition : conditions) {
+                NodeValue value = ExprLib.evalOrNull(condition.getExpression(), row, environment);
+                key.add(value == null ? SortKey.UNBOUND : SortKey.of(value));
+            }
+            keyed.add(new Keyed(key, row));
         }
-        return result;
+        UnaryOperator<List<SortKey>> ranked = rankingOf(keyed, Keyed::key, _ -> 1);
+        Map<List<SortKey>, List<Binding>> sorted = new TreeMap<>(comparatorOf(conditions));
+        keyed.forEach(each -> sorted.computeIfAbsent(ranked.apply(each.key), _ -> new ArrayList<>(1))
+                .add(each.row));
+        return Iter.flatMap(
+                sorted.values().iterator(),
+                tied -> tied.stream()
+                        .sorted(BindingComparator::compareBindingsSyntactic)
+                        .iterator());
     }
 
-    private static int compareTerms(Group one, Group other) {
-        int result = 0;
-        for (int i = 0; result == 0 && i < one.key().size(); i++) {
-            SortKey left = one.key().get(i);
-            SortKey right = other.key().get(i);
-            result = left.tier() == SortKey.Tier.TYPED && right.tier() == SortKey.Tier.TYPED
-                    ? NodeCmp.compareRDFTerms(NodeValue.toNode(left.value()), NodeValue.toNode(right.value()))
-                    : left.compare(right, /* isDescending= */ false);
+    /** Returns a function that reads a key as a version where the rows {@linkplain SortKey#versionVote vote} for that. */
+    private static <T> UnaryOperator<List<SortKey>> rankingOf(
+            List<T> all, Function<T, List<SortKey>> keyOf, ToIntFunction<T> rows) {
+        long[] votes = new long[all.isEmpty() ? 0 : keyOf.apply(all.getFirst()).size()];
+        for (T each : all) {
+            for (int i = 0; i < votes.length; i++) {
+                votes[i] += (long) keyOf.apply(each).get(i).versionVote() * rows.applyAsInt(each);
+            }
         }
-        return result;
+        return LongStream.of(votes).noneMatch(sum -> sum > 0)
+                ? UnaryOperator.identity()
+                : key -> IntStream.range(0, votes.length)
+                        .mapToObj(i -> votes[i] > 0 ? key.get(i).asVersion() : key.get(i))
+                        .toList();
+    }
+
+    private static Comparator<List<SortKey>> comparatorOf(List<SortCondition> conditions) {
+        return (one, other) -> {
+            int result = 0;
+            for (int i = 0; result == 0 && i < conditions.size(); i++) {
+                result = one.get(i).compare(other.get(i), conditions.get(i).getDirection() == Query.ORDER_DESCENDING);
+            }
+            return result;
+        };
     }
 }

@@ -10,17 +10,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Notices that a sort key has failed for a provider, or has several kinds of value. */
 final class SortKeyKinds {
 
+    static final String VERSION = "a version";
     static final String NUMBER = "a number";
     static final String ERROR = "an error";
 
     private SortKeyKinds() {}
 
     /**
-     * Names one provider for each kind but the expected one, which is a number if there is any, and else the most frequent.
+     * Names one provider for each kind but the expected one, which is a version or a number if there is any, and else the most frequent.
      *
      * @param key the position of the key
      */
@@ -31,12 +33,13 @@ final class SortKeyKinds {
                 rowsByKind.merge(group.key().get(key).kind(), group.rows().size(), Integer::sum);
             }
         }
-        Optional<String> expected = rowsByKind.containsKey(NUMBER)
-                ? Optional.of(NUMBER)
-                : rowsByKind.entrySet().stream()
+        Optional<String> expected = Stream.of(VERSION, NUMBER)
+                .filter(rowsByKind::containsKey)
+                .findFirst()
+                .or(() -> rowsByKind.entrySet().stream()
                         .filter(kind -> !kind.getKey().equals(ERROR))
                         .max(Map.Entry.comparingByValue())
-                        .map(Map.Entry::getKey);
+                        .map(Map.Entry::getKey));
         expected.ifPresent(rowsByKind::remove);
         List<Diagnostic> warnings = new ArrayList<>();
         for (String kind : rowsByKind.keySet()) {
@@ -47,13 +50,13 @@ final class SortKeyKinds {
                     .map(row -> row.provider().toString())
                     .min(Comparator.naturalOrder())
                     .orElseThrow();
-            warnings.add(aboutRow(
-                    first,
-                    "the sort key " + text + " is " + kind
-                            + expected.map(usual -> ", where others have " + usual)
-                                    .orElse("")
-                            + ", so the row is not ranked by value; correct the facts, or add a FILTER such as isNumeric"
-                            + (kind.equals(ERROR) ? "; to calculate with a string, write xsd:decimal(?x)" : "")));
+            warnings.add(
+                    aboutRow(
+                            first,
+                            "the sort key " + text + " is " + kind
+                                    + expected.map(usual -> ", where others have " + usual)
+                                            .orElse("")
+                                    + ", so the row is not ranked by value; correct the facts, or add a FILTER such as isNumeric"));
         }
         return warnings;
     }

@@ -2,7 +2,6 @@
 package io.tagbahn.semantics.internal.sparql;
 
 import io.tagbahn.model.Diagnostic;
-import io.tagbahn.semantics.internal.local.DescriptionGraph;
 import io.tagbahn.semantics.internal.sparql.Comparisons.MismatchedRow;
 import io.tagbahn.semantics.internal.sparql.ProviderQuery.FirstRow;
 import io.tagbahn.semantics.internal.sparql.RowOrder.Group;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.apache.jena.datatypes.xsd.XSDDatatype;
 import org.apache.jena.graph.Node;
 import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.engine.binding.Binding;
@@ -28,46 +26,14 @@ public final class StoredRows {
     /** Comparing this many values takes about a millisecond. */
     private static final long QUICK_OPERANDS_MAX = 4_000;
 
-    /** Values of the indexed variables. Like a pattern, it compares literals by value. */
-    record Key(List<Node> terms) {
-        /**
-         * Returns false for a literal whose matches depend on how a graph is searched. Jena's index of objects takes an
-         * {@code xsd:token} for the string with the same text, and its scan of a subject does not.
-         */
-        static boolean canHold(Node term) {
-            return !term.isLiteral()
-                    || !(term.getIndexingValue() instanceof String)
-                    || !term.getLiteralLanguage().isEmpty()
-                    || term.getLiteralDatatype().equals(XSDDatatype.XSDstring);
-        }
+    /** Sorting a row costs about as much as comparing this many values. */
+    private static final int SORT_COST = 16;
 
-        static Key of(Binding row, List<Var> indexed) {
-            List<Node> terms = new ArrayList<>(indexed.size());
-            indexed.forEach(variable -> terms.add(row.get(variable)));
-            return new Key(terms);
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            if (!(other instanceof Key key)) {
-                return false;
-            }
-            for (int i = 0; i < terms.size(); i++) {
-                if (!DescriptionGraph.matches(terms.get(i), key.terms.get(i))) {
-                    return false;
-                }
-            }
-            return true;
-        }
-
-        @Override
-        public int hashCode() {
-            int hash = 0;
-            for (Node term : terms) {
-                hash = 31 * hash + term.getIndexingValue().hashCode();
-            }
-            return hash;
-        }
+    /** Returns the values of the indexed variables. */
+    static List<Node> keyOf(Binding row, List<Var> indexed) {
+        List<Node> terms = new ArrayList<>(indexed.size());
+        indexed.forEach(variable -> terms.add(row.get(variable)));
+        return terms;
     }
 
     /** The rows of one bucket while the query runs. */
@@ -86,7 +52,7 @@ public final class StoredRows {
     private final Comparisons comparisons;
     private final RowOrder order;
     private final List<Var> indexed;
-    private final Map<Key, Bucket> buckets = new HashMap<>();
+    private final Map<List<Node>, Bucket> buckets = new HashMap<>();
     private final List<Var> singletons;
     private final long bytes;
 
@@ -94,7 +60,7 @@ public final class StoredRows {
             Comparisons comparisons,
             RowOrder order,
             List<Var> indexed,
-            Map<Key, Collected> collected,
+            Map<List<Node>, Collected> collected,
             List<Var> singletons,
             long bytes) {
         this.comparisons = comparisons;
@@ -104,21 +70,15 @@ public final class StoredRows {
         this.bytes = bytes;
         collected.forEach((key, bucket) -> {
             List<Group> unsorted = List.copyOf(bucket.groups.values());
-            boolean isTotal = order.isTotal(unsorted);
-            boolean hasWarnings = !order.warnings(unsorted).isEmpty();
-            buckets.put(
-                    key,
-                    new Bucket(
-                            isTotal ? order.sort(unsorted) : unsorted,
-                            bucket.mismatched,
-                            bucket.rows,
-                            isTotal,
-                            hasWarnings));
+            boolean isStable = order.isStable(unsorted);
+            List<Group> groups = isStable ? order.sort(unsorted) : unsorted;
+            boolean hasWarnings = !order.warnings(groups).isEmpty();
+            buckets.put(key, new Bucket(groups, bucket.mismatched, bucket.rows, isStable, hasWarnings));
         });
     }
 
     private Bucket bucketOf(Binding values) {
-        return buckets.getOrDefault(Key.of(values, indexed), EMPTY);
+        return buckets.getOrDefault(keyOf(values, indexed), EMPTY);
     }
 
     /** Returns an estimate of their memory, on the high side. */
@@ -126,13 +86,11 @@ public final class StoredRows {
         return bytes;
     }
 
-    /**
-     * Returns whether {@link #select} compares few values, and has nothing to sort. If a sort key has no total order, the result
-     * depends on the selected rows.
-     */
+    /** Returns whether {@link #select} compares few values. */
     public boolean isQuick(Binding values) {
         Bucket bucket = bucketOf(values);
-        return bucket.isSorted && bucket.rows * Math.max(1, comparisons.operands.size()) <= QUICK_OPERANDS_MAX;
+        int rowCost = Math.max(1, comparisons.operands.size()) + (bucket.isSorted ? 0 : SORT_COST);
+        return bucket.rows * rowCost <= QUICK_OPERANDS_MAX;
     }
 
     /** Returns what {@link ProviderQuery#run} would return for these values. */
@@ -157,7 +115,8 @@ public final class StoredRows {
                 wanted.add(new Group(group.key(), rows));
             }
         }
-        order.warnings(wanted).forEach(warnings);
-        return RowOrder.ranks(bucket.isSorted ? wanted : order.sort(wanted), row -> true);
+        List<Group> sorted = bucket.isSorted ? wanted : order.sort(wanted);
+        order.warnings(sorted).forEach(warnings);
+        return RowOrder.ranks(sorted, row -> true);
     }
 }

@@ -168,12 +168,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
     }
 
     private Predicate<Node> isObjectOf(Triple match) {
-        Node object = synonyms.nameOf(match.getObject());
-        return value -> value.equals(object) || areEqualLiterals(object, value);
-    }
-
-    private static boolean areEqualLiterals(Node one, Node other) {
-        return one.isLiteral() && other.isLiteral() && one.getLiteral().sameValueAs(other.getLiteral());
+        return synonyms.nameOf(match.getObject())::equals;
     }
 
     /** Returns whether a term is a version that the view hides. */
@@ -244,8 +239,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
 
         private Iterator<Triple> ownTriples() {
             return Iter.iter(own.values().iterator())
-                    .flatMap(described -> described.triples().iterator())
-                    .filter(triple -> !object.isLiteral() || areEqualLiterals(object, triple.getObject()));
+                    .flatMap(described -> described.triples().iterator());
         }
 
         @Override
@@ -290,7 +284,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
             }
             if ((subject.isConcrete() && !subject.equals(from))
                     || (predicate.isConcrete() && !predicate.equals(link))
-                    || (object.isConcrete() && !object.isLiteral() && !object.equals(to))) {
+                    || (object.isConcrete() && !object.equals(to))) {
                 return null;
             }
             Triple named = Triple.create(from, link, to);

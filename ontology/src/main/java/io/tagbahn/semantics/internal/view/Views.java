@@ -116,7 +116,7 @@ public final class Views {
 
     /** Returns what a term of a query stands for. */
     public Node termFor(Node written) {
-        return nameOf(SchemaOrg.withStandardDate(written));
+        return nameOf(CanonicalTerms.of(written));
     }
 
     /** Returns the terms whose hosts a value of {@code ?provider} may select in any view. */
