@@ -141,7 +141,7 @@ public final class Inference {
                 PREFIX : <https://shop.example/ns#>
                 SELECT DISTINCT ?provider {
                   ?provider :offers/:fee ?fee ; :accepts+ ?currency . VALUES ?currency { :EUR }
-                  OPTIONAL { ?provider :settlementDays ?days } MINUS { ?provider :acepts :GBP }
+                  OPTIONAL { ?provider :settlementDays [] } MINUS { ?provider :refuses :GBP }
                   FILTER NOT EXISTS { ?provider :offers [ :fee ?other ] FILTER (?other * 10 < ?one) }
                   BIND (REPLACE(LCASE(STR(?currency)), ".*#", "") AS ?code)
                   FILTER (?yes && REGEX(CONCAT(UCASE(?code), ENCODE_FOR_URI(?code)), "^EUReur$"))

@@ -85,11 +85,11 @@ final class HarmfulChangeTest {
             { ?provider a :premium } UNION { ?provider a :unused } | subClassOf :premium | subClassOf :unused |
             { ?provider a :premium } UNION { ?provider a :unused } | :unused a owl:Class . | | is removed, but is still used by the query
             ?provider :fee ?fee FILTER (?fee<2)              | :cardFee rdfs:subPropertyOf :fee . | | loses its last host
-            ?provider :fee ?fee                              | :cardFee rdfs:subPropertyOf :fee . | |
+            ?provider :fee []                                | :cardFee rdfs:subPropertyOf :fee . | |
             ?provider :fee ?fee FILTER (?fee<2)              | subPropertyOf :fee | subPropertyOf :cost . :cost rdfs:subPropertyOf :fee |
             ?provider :fee ?fee FILTER (?fee<2)              | :cardFee rdfs:sub  | :walletFee rdfs:sub |
-            ?provider a :card OPTIONAL { ?provider :fee ?fee } | :cardFee rdfs:subPropertyOf :fee . | |
-            ?bank :bankOf ?provider                          | :bankOf owl:inverseOf :via . | | loses its last host
+            ?provider a :card OPTIONAL { ?provider :fee [] }   | :cardFee rdfs:subPropertyOf :fee . | |
+            [] :bankOf ?provider                             | :bankOf owl:inverseOf :via . | | loses its last host
             ?provider :accepts :EUR                          | :Euro owl:sameAs :EUR .      | | loses its last host
             ?provider :via/:in :EU                           | :bank :in :EU .              | | loses its last host
             ?provider :via ?bank FILTER EXISTS { ?bank :in :EU } | :bank :in :EU | :other :in :EU | loses its last host

@@ -124,7 +124,7 @@ final class InferringCallersTest {
         deploy("amounts", "lender", "a :loan ; :limit 1000");
         String token = shop.token("read namespace=amounts");
         String query = "PREFIX : <https://shop.example/ns#>\n"
-                + "SELECT ?provider { ?provider :limit ?limit . :policy :daysMax ?days FILTER (?%s <= ?limit) }";
+                + "SELECT ?provider { ?provider :limit ?limit . :policy :daysMax [] FILTER (?%s <= ?limit) }";
         SparqlSelector byAmount =
                 SparqlSelector.read(Files.writeString(folder.resolve("amount.rq"), query.formatted("amount")));
         SparqlSelector bySum = SparqlSelector.read(Files.writeString(folder.resolve("sum.rq"), query.formatted("sum")));
@@ -236,7 +236,7 @@ final class InferringCallersTest {
 
     private static String writePriceQuery() throws IOException {
         return Files.writeString(
-                        folder.resolve("price.rq"), "SELECT ?provider { ?provider <https://shop.example/ns#price> ?p }")
+                        folder.resolve("price.rq"), "SELECT ?provider { ?provider <https://shop.example/ns#price> [] }")
                 .toString();
     }
 

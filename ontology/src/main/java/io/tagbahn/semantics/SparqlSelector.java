@@ -22,6 +22,8 @@ import java.io.ByteArrayInputStream;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,12 +53,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Jena's ARQ runs the query in the client, over the ontologies, the facts and the conclusions of a reasoner that {@linkplain
  * Reasoning#withTags reads the tags}. Each value of {@code ?provider} selects the hosts that a lookup of that term finds.
  * {@code ORDER BY} orders the answer, and the outer {@code LIMIT} counts only providers that have a host that can take calls.
+ * For calls and watches, {@code ORDER BY} without {@code LIMIT} means {@code LIMIT 1}.
  * Versions of a provider that tie count as one. A caller uses the next ten providers as backups. The other selected variables
  * form the provider's row, which comes with each match and each response.
  *
- * <p>The query is a {@code SELECT} of SPARQL 1.1 without {@code SERVICE}, {@code FROM}, {@code GRAPH}, {@code NOW()},
- * {@code RAND()}, an outer
- * {@code OFFSET} or extension functions.
+ * <p>The query is a {@code SELECT} of SPARQL 1.1 without {@code SERVICE}, {@code FROM}, {@code GRAPH}, {@code RAND()} or an outer
+ * {@code OFFSET}. It may use {@code list:member}, and ARQ's functions on strings and numbers. {@code NOW()} is the time of the call.
  */
 public final class SparqlSelector implements HostQuery {
 
@@ -84,10 +86,17 @@ public final class SparqlSelector implements HostQuery {
     private final ProviderQuery query;
     private final SortedMap<String, Term> values;
     private final boolean hasTies;
+    private final int limit;
     private final int hash;
 
     private SparqlSelector(
-            String source, String text, ProviderQuery query, SortedMap<String, Term> values, boolean hasTies) {
+            String source,
+            String text,
+            ProviderQuery query,
+            SortedMap<String, Term> values,
+            boolean hasTies,
+            int limit) {
+        this.limit = limit;
         this.source = source;
         this.text = text;
         this.query = query;
@@ -98,6 +107,11 @@ public final class SparqlSelector implements HostQuery {
             combined = 31 * combined + value.hashCode();
         }
         this.hash = combined;
+    }
+
+    private static SparqlSelector of(String source, String text) {
+        ProviderQuery query = new ProviderQuery(text);
+        return new SparqlSelector(source, text, query, new TreeMap<>(), /* hasTies= */ false, query.limit());
     }
 
     /**
@@ -130,7 +144,7 @@ public final class SparqlSelector implements HostQuery {
         try {
             String text = TextFile.read(name, new ByteArrayInputStream(document), BYTES_MAX)
                     .textWithLineFeeds();
-            return new SparqlSelector(name, text, new ProviderQuery(text), new TreeMap<>(), /* hasTies= */ false);
+            return of(name, text);
         } catch (BadTextFile e) {
             throw new InvalidArgument(name, e.reason());
         } catch (InvalidArgument e) {
@@ -195,7 +209,43 @@ public final class SparqlSelector implements HostQuery {
      * {@code WITH TIES}. Otherwise, providers that tie are chosen by IRI. Without {@code ORDER BY}, all providers tie.
      */
     public SparqlSelector withTies() {
-        return new SparqlSelector(source, text, query, values, /* hasTies= */ true);
+        return new SparqlSelector(source, text, query, values, /* hasTies= */ true, limit);
+    }
+
+    /**
+     * Returns the selector that calls and watches follow, in which {@code ORDER BY} without {@code LIMIT} means {@code LIMIT 1}.
+     *
+     * @hidden
+     */
+    @Internal
+    public SparqlSelector forCalls() {
+        int ofCalls = query.limitOfCalls();
+        return ofCalls == limit ? this : new SparqlSelector(source, text, query, values, hasTies, ofCalls);
+    }
+
+    /**
+     * Returns whether the query has {@code NOW()}, and {@link #at} has not given that a value.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean lacksTime() {
+        return query.timeVariable()
+                .filter(variable -> !values.containsKey(variable))
+                .isPresent();
+    }
+
+    /**
+     * Returns the selector for one run, with the present time as the value of {@code NOW()}. Nothing may cache or report it.
+     *
+     * @hidden
+     */
+    @Internal
+    public SparqlSelector at(InstantSource clock) {
+        return query.timeVariable()
+                .map(variable ->
+                        plus(variable, BoundValues.toTerm(clock.instant().truncatedTo(ChronoUnit.MILLIS))))
+                .orElse(this);
     }
 
     /**
@@ -215,11 +265,12 @@ public final class SparqlSelector implements HostQuery {
      */
     @Internal
     public boolean isComplete() {
-        return query.unboundVariable(values.keySet()).isEmpty();
+        return query.unboundVariable(values.keySet()).isEmpty()
+                && query.unboundSingleton(values.keySet()).isEmpty();
     }
 
     /**
-     * Returns a complete selector, in which each variable that lacks a value has the value 1.
+     * Returns a selector that can run, in which each variable that only expressions use has a value, by default 1.
      *
      * @hidden
      */
@@ -239,13 +290,7 @@ public final class SparqlSelector implements HostQuery {
     @Internal
     public Optional<SparqlSelector> candidates() {
         try {
-            return RequiredPatterns.queryOf(text, values)
-                    .map(wider -> new SparqlSelector(
-                            "candidates of " + name(),
-                            wider,
-                            new ProviderQuery(wider),
-                            new TreeMap<>(),
-                            /* hasTies= */ false));
+            return RequiredPatterns.queryOf(text, values).map(wider -> of("candidates of " + name(), wider));
         } catch (InvalidArgument _) {
             return Optional.empty(); // expanded unions can exceed the limits of a query
         }
@@ -255,13 +300,16 @@ public final class SparqlSelector implements HostQuery {
         String name = variable.startsWith("?") || variable.startsWith("$") ? variable.substring(1) : variable;
         try {
             query.checkBindable(name);
-            Term term = value.get();
-            SortedMap<String, Term> more = new TreeMap<>(values);
-            more.put(name, term);
-            return new SparqlSelector(source, text, query, more, hasTies);
+            return plus(name, value.get());
         } catch (InvalidArgument e) {
             throw new InvalidArgument(source, "cannot bind ?" + name + ": " + e.reason());
         }
+    }
+
+    private SparqlSelector plus(String variable, Term value) {
+        SortedMap<String, Term> more = new TreeMap<>(values);
+        more.put(variable, value);
+        return new SparqlSelector(source, text, query, more, hasTies, limit);
     }
 
     private static Term checked(Term term) {
@@ -285,7 +333,7 @@ public final class SparqlSelector implements HostQuery {
     }
 
     /**
-     * Returns this selector, or throws {@link InvalidArgument} if a variable that no pattern binds has no value.
+     * Returns this selector, or throws {@link InvalidArgument} if a variable that needs a value has none.
      *
      * @hidden
      */
@@ -296,6 +344,12 @@ public final class SparqlSelector implements HostQuery {
                     source,
                     "?" + variable
                             + " has no value, and only a filter or another expression uses it; bind a value to it, or correct its name");
+        });
+        query.unboundSingleton(values.keySet()).ifPresent(variable -> {
+            throw new InvalidArgument(
+                    source,
+                    "?" + variable + " has no value and occurs only once, so it would match anything;"
+                            + " bind a value to it, or write [] in its place");
         });
         return this;
     }
@@ -391,13 +445,13 @@ public final class SparqlSelector implements HostQuery {
     }
 
     /**
-     * Returns the outer {@code LIMIT}, or {@link Integer#MAX_VALUE}.
+     * Returns the outer {@code LIMIT}, the one that {@link #forCalls} implies, or {@link Integer#MAX_VALUE}.
      *
      * @hidden
      */
     @Internal
     public int limit() {
-        return query.limit();
+        return limit;
     }
 
     /**
@@ -408,6 +462,7 @@ public final class SparqlSelector implements HostQuery {
     @Internal
     public String fingerprint() {
         StringBuilder all = new StringBuilder(text).append(hasTies ? "\0 ties" : "");
+        all.append(limit == query.limit() ? "" : "\0 best");
         values.forEach((variable, term) -> all.append('\0').append(variable).append(term.ntriples()));
         return Sha256.of(all.toString());
     }
@@ -481,6 +536,7 @@ public final class SparqlSelector implements HostQuery {
     public boolean equals(@Nullable Object other) {
         return other instanceof SparqlSelector selector
                 && hasTies == selector.hasTies
+                && limit == selector.limit
                 && values.equals(selector.values)
                 && text.equals(selector.text);
     }

@@ -291,7 +291,7 @@ final class SelectionReportsTest {
     void manyPairsOfTermsProtectEachTermAndBlockNoUnrelatedChange() {
         int places = 80;
         int origins = places / 2; // the others are destinations, so that no pair recurs in reverse
-        SparqlSelector selector = TestShop.selector("{ ?provider :settlementDays ?d FILTER (?from != ?to) }");
+        SparqlSelector selector = TestShop.selector("{ ?provider :settlementDays [] FILTER (?from != ?to) }");
         OntologyFile file = places(places);
         admin.ontologies().put(file);
         try {

@@ -141,7 +141,7 @@ class SparqlSelectionTest {
             }
             assertThatThrownBy(() -> Caller.of(client, new CallTarget.Selected(cheapest(1))))
                     .hasMessageContaining("SemanticCopy");
-            assertThatThrownBy(() -> copy.select(selector("{ ?provider ?a ?b . ?c ?d ?e . ?f ?g ?h }")))
+            assertThatThrownBy(() -> copy.select(selector("{ ?provider ?a [] . [] ?d [] . [] ?g [] }")))
                     .isInstanceOf(InvalidArgument.class)
                     .hasMessageContaining("rows in memory");
         }

@@ -522,7 +522,9 @@ class ValuesAndRowsTest {
         TravelSupplier offered = supply("twin", facts.formatted("coast", 4));
         supply("twin", facts.formatted("coast", 6));
         supply("twin", facts.formatted("desert", 1));
-        await().until(() -> copy.select(TravelAgency.query("all.rq").with("party", 2)).matches().stream()
+        SparqlSelector anywhere =
+                SparqlSelector.parse(TravelAgency.query("all.rq").text().replace("?region", "[]"));
+        await().until(() -> copy.select(anywhere.with("party", 2)).matches().stream()
                         .filter(match -> match.row().texts().containsValue("Twin"))
                         .count()
                 == 3);

@@ -253,7 +253,9 @@ public final class FactGraph {
             budget.checkDeadline();
             return rows.isPresent()
                     ? rows.get().select(values, budget, warnings::add)
-                    : selector.query().run(queriedBy(selector), values, budget, warnings::add);
+                    : selector.query()
+                            .among(checks.kinds(), values, budget)
+                            .run(queriedBy(selector), values, budget, warnings::add);
         });
         TermChecks.Findings findings =
                 checks.of(selector, values, factTerms, disputable(selector).isComplete());
@@ -267,6 +269,11 @@ public final class FactGraph {
         }
         checks.ofKinds(selector, values, viewsFor(selector).views(), warnings::add);
         return providersOf(found, viewsFor(selector), warnings, findings);
+    }
+
+    /** @throws InvalidArgument if a negation has a term that is probably misspelled, so that it would exclude nobody */
+    public void checkNegations(SparqlSelector selector, Set<String> factTerms) {
+        checks.checkNegations(selector, factTerms);
     }
 
     /**
@@ -306,6 +313,7 @@ public final class FactGraph {
             RowStore.Allowance allowed = store.allow(entry, reasonerBytesMax);
             budget.limitSteps(allowed.steps());
             StoredRows rows = budget.enforceIsolatingRows(() -> selector.query()
+                    .among(checks.kinds(), values, budget)
                     .store(queriedBy(selector), values, entry.indexed, budget, allowed.rows(), allowed.bytes()));
             store.put(entry, rows, reasonerBytesMax);
         });
@@ -321,6 +329,9 @@ public final class FactGraph {
     }
 
     private Binding valuesOf(SparqlSelector selector) {
+        if (selector.lacksTime()) {
+            throw new IllegalArgumentException(selector + " has NOW(), and needs a time");
+        }
         Views names = viewsFor(selector).views();
         BindingBuilder builder = Binding.builder();
         selector.boundTerms()

@@ -2,6 +2,7 @@
 package io.tagbahn.semantics.internal;
 
 import io.tagbahn.model.Diagnostic;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.description.Facts;
@@ -72,7 +73,7 @@ final class TermChecks {
         this.closure = closure;
         this.ruleTerms = reasoner.reasoning().ruleTerms();
         this.synonyms = reasoner.synonyms();
-        this.patternKinds = new PatternKinds(graph);
+        this.patternKinds = new PatternKinds(graph, synonyms);
         this.equivalences =
                 reasoner.reasoning().isRdfs() ? Optional.empty() : Optional.of(new IgnoredEquivalences(graph, closure));
     }
@@ -112,10 +113,11 @@ final class TermChecks {
                                             term,
                                             "does not match the facts that use <" + other
                                                     + ">; use one scheme for schema.org everywhere (its JSON-LD context gives http), or ask for both terms")));
-            if (synonyms.spellingsOf(Vocabulary.node(term)).stream()
-                    .map(Node::getURI)
-                    .noneMatch(isInFacts.or(this::knows))) {
-                unknownTerms.put(term, unknown(term, factTerms, isInFacts));
+            if (isUnknown(term, isInFacts)) {
+                String advice = nearest(term, factTerms, isInFacts)
+                        .map(meant -> "; did you mean " + meant + "?")
+                        .orElse("");
+                unknownTerms.put(term, TermWarnings.about(term, TermWarnings.UNKNOWN + advice));
             } else if (closure.defines(term) && !Vocabulary.isReserved(term)) {
                 closure.concepts()
                         .deprecation(new Iri(term))
@@ -144,6 +146,33 @@ final class TermChecks {
                                     + " plain statements on which hosts can disagree, so some count for all hosts; register descriptions instead"));
         }
         return new Findings(diagnostics, unknownTerms, inFacts);
+    }
+
+    private boolean isUnknown(String term, Predicate<String> isInFacts) {
+        return synonyms.spellingsOf(Vocabulary.node(term)).stream()
+                .map(Node::getURI)
+                .noneMatch(isInFacts.or(this::knows));
+    }
+
+    /** Terms that differ only in their digits, such as two tiers, are siblings and no misspellings. */
+    void checkNegations(SparqlSelector selector, Set<String> factTerms) {
+        for (String term : selector.query().negatedIris()) {
+            Optional<String> meant = Optional.of(term)
+                    .filter(_ -> isUnknown(term, factTerms::contains))
+                    .flatMap(_ -> nearest(term, factTerms, factTerms::contains))
+                    .filter(other -> !other.replaceAll("\\d", "").equals(term.replaceAll("\\d", "")));
+            if (meant.isPresent()) {
+                throw new InvalidArgument(
+                        "query",
+                        "a negation in " + selector.name() + " has the unknown term " + term
+                                + ", so it would exclude nobody; did you mean " + meant.get()
+                                + "? If not, declare the term in an ontology");
+            }
+        }
+    }
+
+    PatternKinds kinds() {
+        return patternKinds;
     }
 
     /** Unlike the {@link Findings}, these warnings depend on every bound value. */
@@ -189,7 +218,7 @@ final class TermChecks {
         return graph.contains(Node.ANY, Node.ANY, term);
     }
 
-    private String unknown(String iri, Set<String> factTerms, Predicate<String> isInFacts) {
+    private Optional<String> nearest(String iri, Set<String> factTerms, Predicate<String> isInFacts) {
         TermSuggester known = suggester;
         if (known == null) {
             Stream<String> graphTerms = Iter.asStream(DescriptionGraph.stored(graph))
@@ -202,13 +231,7 @@ final class TermChecks {
                     .toList());
             suggester = known;
         }
-        return TermWarnings.about(
-                iri,
-                TermWarnings.UNKNOWN
-                        + known.nearest(iri)
-                                .filter(meant -> isInFacts.test(meant) || knows(meant))
-                                .map(meant -> "; did you mean " + meant + "?")
-                                .orElse(""));
+        return known.nearest(iri).filter(meant -> isInFacts.test(meant) || knows(meant));
     }
 
     /** Tries one instance of each subclass, which shows whether the rules know the hierarchy. */

@@ -4,7 +4,6 @@ package io.tagbahn.semantics.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.sparql.Budget;
@@ -48,12 +47,12 @@ class SilentMismatchTest {
             ?provider :until ?u FILTER (?u = '2030-01-01')              ;                ; #acme', the condition ?u = "2030-01-01" compares an xsd:date with a string
             ?provider :until ?u FILTER (?u = '2030-01-01' || ?days = '7') ;                ; #acme'
             FILTER (?fee IN (1, true))                                  ; acme           ; #giro'
-            FILTER (?fee != true)                                       ; acme giro post ; #giro'
-            FILTER (?fee NOT IN (1, true))                              ; giro post      ; #giro'
+            FILTER (?fee != true)                                       ; acme post      ; #giro'
+            FILTER (?fee NOT IN (1, true))                              ; post           ; #giro'
             FILTER (IF(?fee < 5, true, false))                          ; acme           ; #giro'
             BIND (?fee < 5 AS ?cheap) FILTER (?cheap)                   ; acme           ; #giro'
             OPTIONAL { ?provider :until ?u FILTER (?u > 0) }            ; acme giro post ; #acme', the condition ?u > 0 compares an xsd:date with a number
-            FILTER NOT EXISTS { ?provider :fee ?f FILTER (?f > 0) }     ; giro post      ; #giro', the condition ?f > 0
+            FILTER NOT EXISTS { ?provider :fee ?f FILTER (?f > 0) }     ;                ; #giro', the condition ?f > 0
             """)
     void mismatchOfKindsGetsOneDiagnostic(String pattern, String expected, String warning) {
         Providers found = select(pattern);
@@ -129,41 +128,20 @@ class SilentMismatchTest {
             ?provider { ?provider :region ?region VALUES ?region { :eu } }                   | false
             ?provider { SELECT DISTINCT ?provider ?region { ?provider :region ?region } }    | false
             """)
-    void variableThatOccursOnceGetsADiagnostic(String query, boolean isWarned) {
-        assertThat(SHOP.select(selector(query), budget()).diagnostics())
-                .hasSize(isWarned ? 1 : 0)
-                .allSatisfy(text -> assertThat(text).contains("?region", "bind a value", "[]"));
-    }
+    void variableThatOccursOnceNeedsAValue(String query, boolean isRefused) {
+        SparqlSelector selector = selector(query);
 
-    @Test
-    void missingValueIsAWarningThatCallersLog() {
-        assertThat(Diagnostics.from(SHOP.select(selector("?provider { ?provider :region ?region }"), budget())
-                                .diagnostics())
-                        .termWarnings())
-                .singleElement()
-                .asString()
-                .contains("?region");
-    }
-
-    @Test
-    void atMostFiveVariablesAreNamed() {
-        assertThat(SHOP.select(selector("?provider { ?provider :days ?a, ?b, ?c, ?d, ?e, ?f }"), budget())
-                        .diagnostics())
-                .hasSize(5);
-    }
-
-    @Test
-    void boundVariableGetsNone() {
-        SparqlSelector selector = selector("?provider { ?provider :region ?region }");
-
-        assertThat(SHOP.select(selector.withTurtle("region", ":eu"), budget()).diagnostics())
-                .isEmpty();
+        assertThat(selector.isComplete()).isEqualTo(!isRefused);
+        if (isRefused) {
+            assertThatThrownBy(selector::requireComplete).hasMessageContainingAll("?region", "bind a value", "[]");
+            assertThat(selector.withTurtle("region", ":eu").isComplete()).isTrue();
+        }
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             ?provider :region ?value                                         | 'secret' | is a string, so it matches no fact of :region; bind an IRI instead
-            ?provider a :card FILTER NOT EXISTS { ?provider :region ?value } | 'secret' | is a string, so it matches no fact of :region; bind an IRI instead
+            ?provider a :card OPTIONAL { ?provider :region ?value }          | 'secret' | is a string, so it matches no fact of :region; bind an IRI instead
             ?provider :days ?value                                           | '1'      | is a string, so it matches no fact of :days; bind a number instead
             ?provider :fee ?value                                            | true     | is a boolean, so it matches no fact of :fee; bind a number or a string instead
             ?provider :days ?value                                           | :eu      | is an IRI, so it matches no fact of :days; bind a number instead

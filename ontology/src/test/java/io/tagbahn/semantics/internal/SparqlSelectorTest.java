@@ -156,7 +156,6 @@ class SparqlSelectorTest {
             SELECT * { ?provider a :card FILTER EXISTS { SERVICE <urn:x> {} } }    | SERVICE is not supported
             SELECT * { GRAPH ?g { ?provider a :card } }                            | GRAPH is not supported
             SELECT * { ?provider a :card } OFFSET 1                                | OFFSET is not supported
-            SELECT * { ?provider :until ?t FILTER (?t > NOW()) }                   | bind the time
             SELECT * { ?provider a :card } ORDER BY <java:example.Function>(1)     | is not supported
             SELECT * { ?provider :days ?d FILTER (?d < ?days) }                    | ?days has no value
             SELECT * { ?provider :days ?d } ORDER BY ?fee                          | ?fee has no value
@@ -213,9 +212,9 @@ class SparqlSelectorTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            { ?provider ?a ?b . ?c ?d ?e . ?f ?g ?h . ?i ?j ?k . ?k :none+ ?provider }            | too slow
-            { ?provider :days ?d FILTER REGEX("aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa", "(.*a){30}b") } | too slow
-            { ?provider ?a ?b . ?c ?d ?e }                                                       | rows in memory
+            { ?provider ?a [] . [] ?d [] . [] ?g [] . [] ?j ?k . ?k :none+ ?provider }            | too slow
+            { ?provider :days [] FILTER REGEX("aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa", "(.*a){30}b") } | too slow
+            { ?provider ?a [] . [] ?d [] }                                                       | rows in memory
             """)
     void costlyQueryIsStopped(String where, String cause) {
         assertThatThrownBy(() -> names(selector(where)))

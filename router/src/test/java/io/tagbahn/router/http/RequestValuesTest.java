@@ -79,8 +79,8 @@ final class RequestValuesTest {
               - {match: {prefix: /hurried}, to: {sparql: best.rq, from-request: {region: ":", party: number}}, rows: header, timeout: 500ms}
               - {match: {prefix: /quiet}, to: {sparql: best.rq, from-request: {region: ":", party: number}}}
               - {match: {prefix: /all}, to: {sparql: all.rq, from-request: {region: ":", party: number}}, rows: body}
-              - {match: {prefix: /fixed}, to: {sparql: all.rq, bind: {party: 1}}, rows: body}
-              - {match: {prefix: /book}, to: {sparql: all.rq, bind: {party: 1}, from-request: {provider: iri}}, rows: header}
+              - {match: {prefix: /fixed}, to: {sparql: anywhere.rq, bind: {party: 1}}, rows: body}
+              - {match: {prefix: /book}, to: {sparql: anywhere.rq, bind: {party: 1}, from-request: {provider: iri}}, rows: header}
               - {match: {prefix: /other}, to: {sparql: other.rq, from-request: {text: string}}, rows: header, timeout: 1m}
             """;
 
@@ -100,6 +100,7 @@ final class RequestValuesTest {
         fixture = new ProxyFixture(folder);
         Files.writeString(folder.resolve("best.rq"), BEST);
         Files.writeString(folder.resolve("all.rq"), ALL);
+        Files.writeString(folder.resolve("anywhere.rq"), ALL.replace("?region", "[]"));
         Files.writeString(
                 folder.resolve("other.rq"),
                 "SELECT ?provider ?text { ?provider <urn:trip:fee> [] FILTER (?text != 'no') } LIMIT 1");

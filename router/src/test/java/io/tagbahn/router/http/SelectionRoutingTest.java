@@ -208,7 +208,7 @@ final class SelectionRoutingTest {
         write(
                 "cheapest.rq",
                 QUERY.replace("ORDER BY ?fee", "ORDER BY ?d")
-                        .replace("FILTER", "OPTIONAL { ?provider :rebate ?r } FILTER"));
+                        .replace("FILTER", "OPTIONAL { ?provider :rebate [] } FILTER"));
         awaitMove(router, "/cheapest", "giro", "acme");
 
         write("cheapest.rq", QUERY.replace("?d <=", "?d + 100 <="));

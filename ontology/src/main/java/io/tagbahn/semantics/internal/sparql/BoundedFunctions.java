@@ -8,6 +8,7 @@ import java.util.regex.Matcher;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.query.SortCondition;
+import org.apache.jena.sparql.ARQConstants;
 import org.apache.jena.sparql.algebra.Op;
 import org.apache.jena.sparql.algebra.TransformCopy;
 import org.apache.jena.sparql.algebra.Transformer;
@@ -15,6 +16,7 @@ import org.apache.jena.sparql.algebra.op.OpGroup;
 import org.apache.jena.sparql.algebra.op.OpOrder;
 import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.core.VarExprList;
+import org.apache.jena.sparql.expr.E_Function;
 import org.apache.jena.sparql.expr.E_Multiply;
 import org.apache.jena.sparql.expr.E_Regex;
 import org.apache.jena.sparql.expr.E_StrConcat;
@@ -53,6 +55,15 @@ final class BoundedFunctions extends ExprTransformCopy {
             case E_StrConcat _ when !(function instanceof Concat) -> new Concat(arguments);
             case E_StrReplace _ -> new Replace(arguments);
             case E_Regex _ -> new Regex(arguments);
+            case E_Function named ->
+                switch (named.getFunctionIRI()) {
+                    case ARQConstants.fnPrefix + "replace" -> new Replace(arguments);
+                    case ARQConstants.fnPrefix + "matches" -> new Regex(arguments);
+                    case ARQConstants.fnPrefix + "encode-for-uri" -> new Encode(arguments.get(0));
+                    case ARQConstants.fnPrefix + "lower-case" -> new ChangeCase(arguments.get(0), false);
+                    case ARQConstants.fnPrefix + "upper-case" -> new ChangeCase(arguments.get(0), true);
+                    default -> super.transform(function, arguments);
+                };
             default -> super.transform(function, arguments);
         };
     }

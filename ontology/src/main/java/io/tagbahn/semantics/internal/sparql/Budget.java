@@ -44,6 +44,10 @@ public final class Budget {
     /** What the query's comparisons have met. It is here because every part of a run has the budget. */
     final Mismatches mismatches = new Mismatches();
 
+    /** The kinds of the values in the graph of a selector. */
+    @Nullable
+    PatternKinds kinds;
+
     private boolean isolatesRows;
     private long steps;
     private long stepsMax = Long.MAX_VALUE;
@@ -99,7 +103,9 @@ public final class Budget {
         context.set(ARQ.optimization, true);
         context.set(ARQ.httpServiceAllowed, false);
         context.set(ARQ.propertyFunctions, false);
-        FunctionRegistry.set(context, new Casts());
+        FunctionRegistry.set(context, new Functions(this));
+        context.set(Doubt.MISMATCHES, mismatches);
+        context.set(Doubt.KINDS, kinds);
         PropertyFunctionRegistry.set(context, new PropertyFunctionRegistry());
         QC.setFactory(context, execution -> new BoundedExecutor(execution, this));
         BoundedFunctions functions = new BoundedFunctions(this);

@@ -4,6 +4,7 @@ package io.tagbahn.semantics.internal.sparql;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.internal.syntax.BaseIri;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.jena.query.Query;
 import org.apache.jena.query.QueryFactory;
 import org.apache.jena.query.Syntax;
@@ -32,7 +33,7 @@ import org.apache.jena.vocabulary.XSD;
 public final class CheckedQuery {
 
     /** The casts of SPARQL 1.1, section 17.5, and casts to types derived from those. */
-    static final Set<String> CASTS = Set.of(
+    private static final Set<String> CASTS = Set.of(
             XSD.xboolean.getURI(),
             XSD.xdouble.getURI(),
             XSD.xfloat.getURI(),
@@ -46,12 +47,21 @@ public final class CheckedQuery {
             XSD.date.getURI(),
             XSD.xstring.getURI());
 
-    private CheckedQuery() {}
+    private final Predicate<String> isFunction;
+
+    private CheckedQuery(Predicate<String> isFunction) {
+        this.isFunction = isFunction;
+    }
 
     /**
      * @throws InvalidArgument with field {@code query}; the reason starts with the line and column if they are known
      */
     public static Query parse(String text) {
+        return parse(text, CASTS::contains);
+    }
+
+    /** @param isFunction accepts the IRIs of the functions that the query may call */
+    static Query parse(String text, Predicate<String> isFunction) {
         Query query;
         try {
             query = QueryFactory.parse(new ResolvingQuery(), text, null, Syntax.syntaxSPARQL_11);
@@ -64,7 +74,7 @@ public final class CheckedQuery {
             throw new InvalidArgument("query", "must be a SELECT, ASK, CONSTRUCT or DESCRIBE query");
         }
         if (query.getQueryPattern() != null) {
-            check(Algebra.compile(query));
+            new CheckedQuery(isFunction).check(Algebra.compile(query));
         }
         return query;
     }
@@ -73,7 +83,7 @@ public final class CheckedQuery {
         return new InvalidArgument("query", "is nested too deeply");
     }
 
-    private static void check(Op algebra) {
+    private void check(Op algebra) {
         Walker.walk(algebra, new Operations(), new Expressions());
     }
 
@@ -81,7 +91,7 @@ public final class CheckedQuery {
         return new InvalidArgument("query", reason);
     }
 
-    private static void check(Expr expression) {
+    private void check(Expr expression) {
         Walker.walk(expression, new Operations(), new Expressions());
     }
 
@@ -99,7 +109,7 @@ public final class CheckedQuery {
         }
     }
 
-    private static final class Operations extends OpVisitorBase {
+    private final class Operations extends OpVisitorBase {
 
         // Jena's walker skips ORDER BY and GROUP BY expressions.
         @Override
@@ -109,7 +119,7 @@ public final class CheckedQuery {
 
         @Override
         public void visit(OpGroup group) {
-            group.getGroupVars().getExprs().values().forEach(CheckedQuery::check);
+            group.getGroupVars().getExprs().values().forEach(CheckedQuery.this::check);
             group.getAggregators().forEach(new Expressions()::visit);
         }
 
@@ -134,14 +144,14 @@ public final class CheckedQuery {
         }
     }
 
-    private static final class Expressions extends ExprVisitorBase {
+    private final class Expressions extends ExprVisitorBase {
 
         @Override
         public void visit(ExprFunctionN function) {
             if (function instanceof E_Call) {
                 throw unsupported("CALL is not supported");
             }
-            if (function instanceof E_Function named && !CASTS.contains(named.getFunctionIRI())) {
+            if (function instanceof E_Function named && !isFunction.test(named.getFunctionIRI())) {
                 throw unsupported("function <" + named.getFunctionIRI()
                         + "> is not supported; use the built-in functions and casts of SPARQL 1.1");
             }

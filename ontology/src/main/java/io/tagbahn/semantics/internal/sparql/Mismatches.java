@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * Notices the comparisons of one run that fail on the kinds of their values. Confined to the query's thread.
  *
  * <p>An order such as {@code <} fails if the {@link ValueOrder} cannot compare the values. An equality of different kinds is often meant to be false, so
- * it counts only between a boolean, a date or a time and the string that spells it.
+ * it fails only between a boolean, a date or a time and the string that spells it. An inequality also fails between an IRI and its name.
  */
 final class Mismatches {
 
@@ -56,29 +56,21 @@ final class Mismatches {
     /** Any plan finds the same least one. */
     private static final Comparator<Mismatch> ORDER = Comparator.comparing(Mismatch::condition)
             .thenComparing(Mismatch::provider)
-            .thenComparing(Mismatch::kinds);
+            .thenComparing(Mismatch::problem);
 
     /**
      * A comparison that has failed.
      *
-     * @param kinds the kinds of its values, followed by advice
+     * @param problem continues the sentence of which the condition is the subject
      * @param provider the IRI of the row's provider, or empty
      */
-    record Mismatch(String condition, String kinds, String provider) {}
+    record Mismatch(String condition, String problem, String provider) {}
 
     /** What the comparisons of one evaluation of a watched expression have met. */
     private static final class Findings {
-        /** The kinds that an order could not compare. */
+        /** The kinds on which a comparison has failed. */
         @Nullable
         String incomparable;
-
-        /** The kinds that made {@code =} or {@code IN} false. */
-        @Nullable
-        String missed;
-
-        /** The kinds that made {@code !=} or {@code NOT IN} true. */
-        @Nullable
-        String admitted;
 
         /** A mismatch within {@code EXISTS}. */
         @Nullable
@@ -146,6 +138,17 @@ final class Mismatches {
         }
     }
 
+    /** Reports a value that has let a negation match. */
+    void reportDoubt(String condition, String problem, Binding row) {
+        String consequence = " within a negation, so the row is left out; correct the facts or the query's value";
+        report(new Mismatch(condition, problem + consequence, providerOf(row)));
+    }
+
+    private static String providerOf(Binding row) {
+        Node provider = row.get(ProviderQuery.PROVIDER);
+        return provider != null && provider.isURI() ? provider.getURI() : "";
+    }
+
     private static Mismatch lesser(@Nullable Mismatch one, Mismatch other) {
         return one == null || ORDER.compare(other, one) < 0 ? other : one;
     }
@@ -163,7 +166,7 @@ final class Mismatches {
 
     Optional<Diagnostic> diagnostic() {
         return Optional.ofNullable(least).map(mismatch -> {
-            String problem = "the condition " + mismatch.condition + " compares " + mismatch.kinds;
+            String problem = "the condition " + mismatch.condition + " " + mismatch.problem;
             return mismatch.provider.isEmpty()
                     ? Diagnostic.doubtful(mismatch.condition, problem)
                     : SortKeyKinds.aboutRow(mismatch.provider, problem);
@@ -301,14 +304,11 @@ final class Mismatches {
 
         /** A mismatch does not count if the rest of the expression has made up for it. */
         private @Nullable Mismatch decisive(Findings met, @Nullable NodeValue value, Binding row) {
-            String kinds = value == null && met.incomparable != null
-                    ? met.incomparable
-                    : NodeValue.TRUE.equals(value) ? met.admitted : met.missed;
+            String kinds = value == null ? met.incomparable : null;
             if (kinds == null) {
                 return mark.isDeep ? met.nested : null;
             }
-            Node provider = row.get(ProviderQuery.PROVIDER);
-            return new Mismatch(mark.site.text, kinds, provider != null && provider.isURI() ? provider.getURI() : "");
+            return new Mismatch(mark.site.text, "compares " + kinds, providerOf(row));
         }
 
         @Override
@@ -322,14 +322,24 @@ final class Mismatches {
         }
     }
 
-    private void noteUnequal(NodeValue one, NodeValue other, boolean isNegated) {
-        if (isNearMiss(one, other) || isNearMiss(other, one)) {
-            if (isNegated) {
-                findings().admitted = kindsOf(one, other);
-            } else {
-                findings().missed = kindsOf(one, other);
-            }
+    /** Fails if two unequal values are probably meant to be equal, because either result could then select the wrong provider. */
+    private void checkUnequal(NodeValue one, NodeValue other, boolean isNegated) {
+        if (isNearMiss(one, other)
+                || isNearMiss(other, one)
+                || (isNegated && (names(one, other) || names(other, one)))) {
+            findings().incomparable = kindsOf(one, other);
+            throw new ExprEvalException("the values differ only in their kinds");
         }
+    }
+
+    private static boolean names(NodeValue text, NodeValue term) {
+        if (!term.isIRI() || !text.isLiteral()) {
+            return false;
+        }
+        String iri = term.asNode().getURI();
+        String name =
+                iri.substring(Math.max(iri.lastIndexOf('#'), Math.max(iri.lastIndexOf('/'), iri.lastIndexOf(':'))) + 1);
+        return text.asString().equalsIgnoreCase(name) || text.asString().equals(iri);
     }
 
     private final class Comparison extends ExprFunction2 {
@@ -349,7 +359,7 @@ final class Mismatches {
             try {
                 NodeValue result = ValueOrder.test(operator, one, other);
                 if (isWatched && !isOrder && result.getBoolean() == (operator instanceof E_NotEquals)) {
-                    noteUnequal(one, other, result.getBoolean());
+                    checkUnequal(one, other, result.getBoolean());
                 }
                 return result;
             } catch (ExprNotComparableException e) {
@@ -394,7 +404,7 @@ final class Mismatches {
                     error = e;
                 }
             }
-            others.forEach(other -> noteUnequal(value, other, isNegated));
+            others.forEach(other -> checkUnequal(value, other, isNegated));
             if (error != null) {
                 throw error;
             }

@@ -33,7 +33,6 @@ import org.apache.jena.graph.Triple;
 import org.apache.jena.query.Query;
 import org.apache.jena.query.SortCondition;
 import org.apache.jena.shared.PrefixMapping;
-import org.apache.jena.sparql.algebra.Algebra;
 import org.apache.jena.sparql.algebra.Op;
 import org.apache.jena.sparql.algebra.op.Op1;
 import org.apache.jena.sparql.algebra.op.OpOrder;
@@ -41,6 +40,7 @@ import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.engine.binding.Binding;
 import org.apache.jena.sparql.engine.binding.BindingBuilder;
 import org.apache.jena.sparql.expr.NodeValue;
+import org.apache.jena.sparql.serializer.SerializationContext;
 import org.apache.jena.sparql.util.ExprUtils;
 import org.apache.jena.sparql.util.FmtUtils;
 import org.jspecify.annotations.Nullable;
@@ -53,9 +53,6 @@ import org.jspecify.annotations.Nullable;
 public final class ProviderQuery {
 
     static final Var PROVIDER = Var.alloc("provider");
-
-    /** The most variables without a value that the diagnostics of one answer name. */
-    private static final int SINGLETONS_MAX = 5;
 
     /**
      * The row that places a provider.
@@ -73,15 +70,26 @@ public final class ProviderQuery {
     private final boolean asksAboutVersions;
     private final Set<Node> linksToProviders;
     private final int limit;
-    private final List<Var> singletons;
+    private final List<String> singletons;
+    private final String text;
+    private final Negations negations;
+    private final boolean isOrdered;
     private final Op algebra;
     private final RowOrder order;
     private final Comparisons comparisons;
     private final PatternParameters patternParameters;
 
+    /** The last result of {@link #among} that was not this query, with its probes. */
+    private volatile Map.@Nullable Entry<Set<Negations.Probe>, ProviderQuery> doubting;
+
     /** @throws InvalidArgument if the text is not a query that a selector can run */
     public ProviderQuery(String text) {
-        Query query = CheckedQuery.parse(text);
+        this(text, Set.of());
+    }
+
+    private ProviderQuery(String text, Set<Negations.Probe> doubted) {
+        this.text = text;
+        Query query = SelectorAlgebra.parse(text);
         require(query.isSelectType(), "must be a SELECT query, as in SELECT ?provider WHERE { ... }");
         require(
                 !query.hasDatasetDescription(),
@@ -89,7 +97,7 @@ public final class ProviderQuery {
         require(
                 query.getOffset() <= 0,
                 "an outer OFFSET is not supported; LIMIT already skips the providers that cannot take calls");
-        Op whole = Substitutions.rename(Algebra.compile(query), CanonicalTerms::of);
+        Op whole = Substitutions.rename(SelectorAlgebra.of(query), CanonicalTerms::of);
         this.terms = new QueryTerms(whole);
         require(
                 query.getProjectVars().contains(PROVIDER),
@@ -113,8 +121,11 @@ public final class ProviderQuery {
         unprojected = query.isQueryResultStar() ? unprojected : ((Op1) unprojected).getSubOp();
         Op unsorted = query.hasOrderBy() ? ((OpOrder) unprojected).getSubOp() : unprojected;
         List<SortCondition> written = query.hasOrderBy() ? query.getOrderBy() : List.of();
+        SerializationContext names = new SerializationContext(prefixes);
+        this.negations = new Negations(Watched.all(unsorted, names), doubted, names);
+        this.isOrdered = query.hasOrderBy();
         this.order = new RowOrder(
-                Watched.all(unsorted, prefixes),
+                negations.rows,
                 query.hasOrderBy() ? ((OpOrder) unprojected).getConditions() : List.of(),
                 written.stream()
                         .map(key -> ExprUtils.fmtSPARQL(key.getExpression()))
@@ -146,6 +157,37 @@ public final class ProviderQuery {
     /** Returns the outer limit, or {@link Integer#MAX_VALUE}. */
     public int limit() {
         return limit;
+    }
+
+    /** Returns the limit for calls and watches, where {@code ORDER BY} alone asks for the best provider. */
+    public int limitOfCalls() {
+        return isOrdered && limit == Integer.MAX_VALUE ? 1 : limit;
+    }
+
+    /** Returns the variable that stands for {@code NOW()}, if the query has that function. */
+    public Optional<String> timeVariable() {
+        return Optional.of(SelectorAlgebra.NOW.getName()).filter(terms.read::contains);
+    }
+
+    /** Returns the IRIs in the patterns of the negations. */
+    public Set<String> negatedIris() {
+        return Collections.unmodifiableSet(negations.iris);
+    }
+
+    /** Returns the form of this query that has to run, with a budget, on a graph whose values have these kinds. */
+    public ProviderQuery among(PatternKinds kinds, Binding values, Budget budget) {
+        budget.kinds = kinds;
+        Set<Negations.Probe> doubted = new HashSet<>(negations.probes);
+        doubted.removeIf(probe -> !kinds.meetsOtherKind(probe, values));
+        if (doubted.isEmpty()) {
+            return this;
+        }
+        var known = doubting;
+        if (known == null || !known.getKey().equals(doubted)) {
+            known = Map.entry(doubted, new ProviderQuery(text, doubted));
+            doubting = known;
+        }
+        return known.getValue();
     }
 
     /** Returns the names of the selected variables. */
@@ -236,9 +278,9 @@ public final class ProviderQuery {
     /** @throws InvalidArgument if the variable cannot be given a value */
     public void checkBindable(String variable) {
         require(!terms.assigned.contains(variable), "the query sets it with AS or VALUES");
-        if (!terms.matched.contains(variable) && !terms.read.contains(variable)) {
+        if (!terms.matched.contains(variable) && !isParameter(variable)) {
             Set<String> known = new TreeSet<>(terms.matched);
-            known.addAll(terms.read);
+            terms.read.stream().filter(this::isParameter).forEach(known::add);
             throw new InvalidArgument(
                     "query",
                     "the query has no such variable"
@@ -248,10 +290,26 @@ public final class ProviderQuery {
         }
     }
 
-    /** Returns a variable that only expressions use, and that is not among the bound ones. */
+    private boolean isParameter(String variable) {
+        return terms.read.contains(variable)
+                && !isSetByQuery(variable)
+                && !variable.equals(SelectorAlgebra.NOW.getName());
+    }
+
+    /** Returns a variable that only expressions use, and that needs a value but is not among the bound ones. */
     public Optional<String> unboundVariable(Set<String> bound) {
         for (String variable : terms.read) {
-            if (!bound.contains(variable) && !isSetByQuery(variable)) {
+            if (!bound.contains(variable) && isParameter(variable) && !terms.optional.contains(variable)) {
+                return Optional.of(variable);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns a variable that occurs once, is not selected and is not among the bound ones, so that it would match anything. */
+    public Optional<String> unboundSingleton(Set<String> bound) {
+        for (String variable : singletons) {
+            if (!bound.contains(variable)) {
                 return Optional.of(variable);
             }
         }
@@ -288,20 +346,8 @@ public final class ProviderQuery {
         });
         List<Group> groups = order.sort(List.copyOf(byKey.values()));
         order.warnings(groups).forEach(warnings);
-        warnOfMismatches(singletons, values, budget, warnings);
-        return RowOrder.ranks(groups, row -> true);
-    }
-
-    static void warnOfMismatches(List<Var> singletons, Binding values, Budget budget, Consumer<Diagnostic> warnings) {
         budget.mismatches.diagnostic().ifPresent(warnings);
-        int named = 0;
-        for (Var variable : singletons) {
-            if (!values.contains(variable) && named++ < SINGLETONS_MAX) {
-                String text = "the variable " + variable + " has no value and occurs only once, so it matches anything;"
-                        + " bind a value to it, or write [] in its place";
-                warnings.accept(Diagnostic.doubtful(variable.toString(), text));
-            }
-        }
+        return RowOrder.ranks(groups, row -> true);
     }
 
     /** Returns the variables that only the outer filter compares. The result of {@link #store} serves all of their values. */
@@ -361,7 +407,7 @@ public final class ProviderQuery {
         require(
                 budget.mismatches.diagnostic().isEmpty(),
                 "has a mismatch outside its outer filter, so its rows are not stored");
-        return new StoredRows(comparisons, order, indexed, buckets, singletons, memory.bytes());
+        return new StoredRows(comparisons, order, indexed, buckets, memory.bytes());
     }
 
     /** Returns the rows that have the same sort keys as a new one. */

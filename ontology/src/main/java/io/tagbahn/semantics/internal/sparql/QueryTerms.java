@@ -25,12 +25,16 @@ import org.apache.jena.sparql.algebra.op.OpSequence;
 import org.apache.jena.sparql.algebra.op.OpTable;
 import org.apache.jena.sparql.algebra.walker.Walker;
 import org.apache.jena.sparql.core.Var;
-import org.apache.jena.sparql.expr.E_Now;
+import org.apache.jena.sparql.expr.E_Bound;
+import org.apache.jena.sparql.expr.E_Coalesce;
 import org.apache.jena.sparql.expr.E_Random;
 import org.apache.jena.sparql.expr.E_StrUUID;
 import org.apache.jena.sparql.expr.E_UUID;
+import org.apache.jena.sparql.expr.Expr;
 import org.apache.jena.sparql.expr.ExprAggregator;
 import org.apache.jena.sparql.expr.ExprFunction0;
+import org.apache.jena.sparql.expr.ExprFunction1;
+import org.apache.jena.sparql.expr.ExprFunctionN;
 import org.apache.jena.sparql.expr.ExprList;
 import org.apache.jena.sparql.expr.ExprVar;
 import org.apache.jena.sparql.expr.ExprVisitor;
@@ -58,6 +62,9 @@ final class QueryTerms extends OpVisitorBase {
 
     /** The variables of expressions. */
     final Set<String> read = new TreeSet<>();
+
+    /** The variables that {@code BOUND} or {@code COALESCE} tests, which may therefore lack a value. */
+    final Set<String> optional = new HashSet<>();
 
     final Set<String> iris = new TreeSet<>();
 
@@ -94,13 +101,26 @@ final class QueryTerms extends OpVisitorBase {
         }
 
         @Override
+        public void visit(ExprFunction1 function) {
+            if (function instanceof E_Bound) {
+                noteOptional(function.getArgs());
+            }
+        }
+
+        @Override
+        public void visit(ExprFunctionN function) {
+            if (function instanceof E_Coalesce && function.numArgs() > 0) {
+                noteOptional(function.getArgs().subList(0, function.numArgs() - 1));
+            }
+        }
+
+        private void noteOptional(List<Expr> tested) {
+            tested.stream().filter(Expr::isVariable).forEach(variable -> note(variable.asVar(), optional));
+        }
+
+        @Override
         public void visit(ExprFunction0 function) {
-            if (function instanceof E_Now) {
-                throw new InvalidArgument(
-                        "query",
-                        "NOW() is not supported, because a query runs again only when the facts change;"
-                                + " bind the time to a variable instead");
-            } else if (function instanceof E_Random) {
+            if (function instanceof E_Random) {
                 throw new InvalidArgument(
                         "query",
                         "RAND() is not supported, because a query runs again only when the facts change;"
@@ -118,12 +138,11 @@ final class QueryTerms extends OpVisitorBase {
      * Returns the variables that occur only as one subject or object, and are not selected. A name that starts with "any" or an
      * underscore says that this is intended.
      */
-    List<Var> singletons() {
+    List<String> singletons() {
         return occurrences.keySet().stream()
                 .filter(name -> occursOnly(name, 1))
                 .filter(name -> !otherwiseUsed.contains(name))
                 .filter(name -> !name.startsWith("any") && !name.startsWith("_"))
-                .map(Var::alloc)
                 .toList();
     }
 

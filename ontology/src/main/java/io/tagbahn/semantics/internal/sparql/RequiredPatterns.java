@@ -29,7 +29,6 @@ import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.riot.out.NodeFmtLib;
-import org.apache.jena.sparql.algebra.Algebra;
 import org.apache.jena.sparql.algebra.Op;
 import org.apache.jena.sparql.algebra.OpVars;
 import org.apache.jena.sparql.algebra.op.Op1;
@@ -160,7 +159,7 @@ public final class RequiredPatterns {
                 iris.add(Var.alloc(variable), NodeFactory.createURI(iri.value()));
             }
         });
-        Op algebra = Substitute.substitute(Algebra.compile(CheckedQuery.parse(query)), iris.build());
+        Op algebra = Substitute.substitute(SelectorAlgebra.of(SelectorAlgebra.parse(query)), iris.build());
         String union = new RequiredPatterns(algebra, ProviderQuery.PROVIDER)
                 .alternatives.stream()
                         .filter(patterns -> !patterns.isEmpty())

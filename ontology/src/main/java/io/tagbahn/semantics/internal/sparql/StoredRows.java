@@ -53,7 +53,6 @@ public final class StoredRows {
     private final RowOrder order;
     private final List<Var> indexed;
     private final Map<List<Node>, Bucket> buckets = new HashMap<>();
-    private final List<Var> singletons;
     private final long bytes;
 
     StoredRows(
@@ -61,12 +60,10 @@ public final class StoredRows {
             RowOrder order,
             List<Var> indexed,
             Map<List<Node>, Collected> collected,
-            List<Var> singletons,
             long bytes) {
         this.comparisons = comparisons;
         this.order = order;
         this.indexed = indexed;
-        this.singletons = singletons;
         this.bytes = bytes;
         collected.forEach((key, bucket) -> {
             List<Group> unsorted = List.copyOf(bucket.groups.values());
@@ -99,7 +96,7 @@ public final class StoredRows {
         Bucket bucket = bucketOf(values);
         bucket.mismatched.forEach(test::report);
         Map<Node, FirstRow> ranks = rank(bucket, test::test, warnings);
-        ProviderQuery.warnOfMismatches(singletons, values, budget, warnings);
+        budget.mismatches.diagnostic().ifPresent(warnings);
         return ranks;
     }
 

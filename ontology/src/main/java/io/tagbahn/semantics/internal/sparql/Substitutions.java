@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.sparql;
 
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.jena.graph.Node;
 import org.apache.jena.sparql.algebra.Op;
@@ -72,7 +73,9 @@ final class Substitutions {
             public Op transform(OpPath pattern) {
                 TriplePath path = pattern.getTriplePath();
                 return new OpPath(new TriplePath(
-                        names.apply(path.getSubject()), rename(path.getPath(), names), names.apply(path.getObject())));
+                        names.apply(path.getSubject()),
+                        replaceLinks(path.getPath(), link -> link, names),
+                        names.apply(path.getObject())));
             }
 
             @Override
@@ -99,8 +102,8 @@ final class Substitutions {
         return Transformer.transform(patterns, expressions, operation);
     }
 
-    /** Only a negated set compares its predicates. The graph finds any other by all of its spellings. */
-    private static Path rename(Path path, UnaryOperator<Node> names) {
+    /** @param names renames the predicates of negated sets, which alone are compared. The graph finds a link by all of its spellings. */
+    static Path replaceLinks(Path path, Function<P_Link, Path> links, UnaryOperator<Node> names) {
         return switch (path) {
             case P_NegPropSet negated -> {
                 P_NegPropSet renamed = new P_NegPropSet();
@@ -108,12 +111,15 @@ final class Substitutions {
                 negated.getBwdNodes().forEach(link -> renamed.add(new P_ReverseLink(names.apply(link))));
                 yield renamed;
             }
-            case P_Seq both -> new P_Seq(rename(both.getLeft(), names), rename(both.getRight(), names));
-            case P_Alt either -> new P_Alt(rename(either.getLeft(), names), rename(either.getRight(), names));
-            case P_Inverse inverse -> new P_Inverse(rename(inverse.getSubPath(), names));
-            case P_ZeroOrOne repeated -> new P_ZeroOrOne(rename(repeated.getSubPath(), names));
-            case P_ZeroOrMore1 repeated -> new P_ZeroOrMore1(rename(repeated.getSubPath(), names));
-            case P_OneOrMore1 repeated -> new P_OneOrMore1(rename(repeated.getSubPath(), names));
+            case P_Link link -> links.apply(link);
+            case P_Seq both ->
+                new P_Seq(replaceLinks(both.getLeft(), links, names), replaceLinks(both.getRight(), links, names));
+            case P_Alt either ->
+                new P_Alt(replaceLinks(either.getLeft(), links, names), replaceLinks(either.getRight(), links, names));
+            case P_Inverse inverse -> new P_Inverse(replaceLinks(inverse.getSubPath(), links, names));
+            case P_ZeroOrOne repeated -> new P_ZeroOrOne(replaceLinks(repeated.getSubPath(), links, names));
+            case P_ZeroOrMore1 repeated -> new P_ZeroOrMore1(replaceLinks(repeated.getSubPath(), links, names));
+            case P_OneOrMore1 repeated -> new P_OneOrMore1(replaceLinks(repeated.getSubPath(), links, names));
             default -> path;
         };
     }

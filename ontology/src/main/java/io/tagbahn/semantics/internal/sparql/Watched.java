@@ -4,7 +4,6 @@ package io.tagbahn.semantics.internal.sparql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import org.apache.jena.shared.PrefixMapping;
 import org.apache.jena.sparql.algebra.Op;
 import org.apache.jena.sparql.algebra.TransformCopy;
 import org.apache.jena.sparql.algebra.Transformer;
@@ -94,8 +93,28 @@ final class Watched extends ExprFunction1 {
     }
 
     /** Marks each condition and assignment that has a comparison. */
-    static Op all(Op rows, PrefixMapping prefixes) {
-        return Transformer.transform(new Marker(new SerializationContext(prefixes)), rows);
+    static Op all(Op rows, SerializationContext names) {
+        return Transformer.transform(new Marker(names), rows);
+    }
+
+    static boolean hasExists(Expr expression) {
+        return contains(expression, ExprFunctionOp.class::isInstance);
+    }
+
+    private static boolean contains(Expr expression, Predicate<Expr> test) {
+        return test.test(expression)
+                || (expression instanceof ExprFunction call
+                        && call.getArgs().stream().anyMatch(argument -> contains(argument, test)));
+    }
+
+    /** Returns an expression as the query has it, for a diagnostic. */
+    static String format(Expr expression, SerializationContext names) {
+        String text = ExprUtils.fmtSPARQL(new ExprList(expression), names)
+                .strip()
+                .replace(SelectorAlgebra.NOW.toString(), "NOW()")
+                .replaceAll("\\?\\.\\d+", "(aggregate)");
+        text = text.startsWith("( ") ? text.substring(2, text.length() - 2) : text;
+        return text.length() <= TEXT_CHARS_MAX ? text : text.substring(0, TEXT_CHARS_MAX) + "...";
     }
 
     private static final class Marker extends TransformCopy {
@@ -143,26 +162,12 @@ final class Watched extends ExprFunction1 {
         }
 
         private Expr watch(Expr expression, boolean isCondition) {
-            boolean hasExists = contains(expression, ExprFunctionOp.class::isInstance);
+            boolean hasExists = hasExists(expression);
             if (!hasExists && !contains(expression, Mismatches::isComparison)) {
                 return expression;
             }
-            String text = hasExists ? "with EXISTS" : format(expression);
+            String text = hasExists ? "with EXISTS" : format(expression, names);
             return new Watched(expression, new Site(text, isCondition), true);
-        }
-
-        private static boolean contains(Expr expression, Predicate<Expr> test) {
-            return test.test(expression)
-                    || (expression instanceof ExprFunction call
-                            && call.getArgs().stream().anyMatch(argument -> contains(argument, test)));
-        }
-
-        private String format(Expr expression) {
-            String text = ExprUtils.fmtSPARQL(new ExprList(expression), names)
-                    .strip()
-                    .replaceAll("\\?\\.\\d+", "(aggregate)");
-            text = text.startsWith("( ") ? text.substring(2, text.length() - 2) : text;
-            return text.length() <= TEXT_CHARS_MAX ? text : text.substring(0, TEXT_CHARS_MAX) + "...";
         }
     }
 }

@@ -32,6 +32,7 @@ import org.apache.jena.sparql.engine.main.QC;
 import org.apache.jena.sparql.engine.main.QueryEngineMain;
 import org.apache.jena.sparql.engine.main.StageGenerator;
 import org.apache.jena.sparql.engine.main.solver.PatternMatchData;
+import org.apache.jena.sparql.serializer.SerializationContext;
 import org.apache.jena.sparql.util.Context;
 import org.junit.jupiter.api.Test;
 
@@ -129,7 +130,7 @@ class ExactOptimizerTest {
                 : Transformer.transform(new TransformCopy(), new StringValues(), parsed);
         // A selector also watches its comparisons.
         Op operation = context.isTrue(ARQ.optimization) && query.length() % 2 == 0
-                ? Watched.all(compiled, PrefixMapping.Standard)
+                ? Watched.all(compiled, new SerializationContext(PrefixMapping.Standard))
                 : compiled;
         List<String> rows = new ArrayList<>();
         QueryEngineMain.getFactory()

@@ -202,7 +202,6 @@ public final class CallerRuntime implements AutoCloseable {
         if (!context.roster().hosts().known() && context.target() instanceof CallTarget.Selected selected) {
             selected.selector().requireComplete();
         }
-        feed.ownQueryCalled();
         return context;
     }
 

@@ -24,7 +24,7 @@ public final class CopyFeed implements HostFeed {
 
     private final CopyEngine copy;
     private final Duration gracePeriod;
-    private final TermWarningLog warningLog;
+    private final TermWarningLog warningLog = new TermWarningLog();
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     /** Completes when the query has also run once. */
     private final CompletableFuture<Optional<CopyEngine.Selection>> warm;
@@ -45,11 +45,9 @@ public final class CopyFeed implements HostFeed {
         this.copy = copy;
         this.gracePeriod = gracePeriod;
         if (query instanceof SparqlSelector selector) {
-            this.warningLog = new TermWarningLog(selector);
             this.warm = ready.thenCompose(done -> copy.warmUp(selector));
             this.candidates = Optional.of(copy.followCandidates(selector, gracePeriod, ready));
         } else {
-            this.warningLog = new TermWarningLog();
             this.candidates = Optional.empty();
             this.warm = CompletableFuture.completedFuture(Optional.empty());
             ready.complete(null);
@@ -82,11 +80,6 @@ public final class CopyFeed implements HostFeed {
     /** Logs the warnings among the diagnostics of an answer, unless an earlier answer had them too. */
     void logWarnings(SparqlSelector selector, List<String> diagnostics) {
         warningLog.report(new CallTarget.Selected(selector), diagnostics);
-    }
-
-    @Override
-    public void ownQueryCalled() {
-        warningLog.templateCalled();
     }
 
     @Override

@@ -159,7 +159,7 @@ public final class DeclaredSelection {
 
     /** Returns whether the query has a {@code LIMIT}, beyond which providers are backups. */
     public boolean hasLimit() {
-        return query instanceof SparqlSelector selector && selector.limit() < Integer.MAX_VALUE;
+        return query instanceof SparqlSelector selector && selector.forCalls().limit() < Integer.MAX_VALUE;
     }
 
     public CallTarget target() {

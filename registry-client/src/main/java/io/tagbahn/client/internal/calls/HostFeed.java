@@ -49,9 +49,6 @@ public interface HostFeed extends AutoCloseable {
         return list;
     }
 
-    /** Called for each call that brings no values. */
-    default void ownQueryCalled() {}
-
     /** Returns whether {@link #selectOnce} could still select a host. */
     default boolean lists(Instance host) {
         return false;

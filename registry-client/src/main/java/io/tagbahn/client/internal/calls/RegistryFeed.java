@@ -61,7 +61,11 @@ public final class RegistryFeed implements HostFeed, FeedStatus {
     /** The same for a host that has vanished and returned, and whose watch may be behind. */
     private static final Duration RETURNING_MAX = Duration.ofSeconds(5);
 
-    record CopySource(CopyEngine copy, HostQuery query, BooleanSupplier isInUse) {}
+    record CopySource(CopyEngine copy, HostQuery query, BooleanSupplier isInUse) {
+        CopySource {
+            query = query instanceof SparqlSelector selector ? selector.forCalls() : query;
+        }
+    }
 
     private final ClientEngine registry;
     private final CallTarget target;
@@ -136,7 +140,7 @@ public final class RegistryFeed implements HostFeed, FeedStatus {
 
     public static CallTarget targetOf(HostQuery query) {
         return Objects.requireNonNull(query, "query") instanceof SparqlSelector selector
-                ? new CallTarget.Selected(selector)
+                ? new CallTarget.Selected(selector.forCalls())
                 : new CallTarget.Meant((MatchQuery) query);
     }
 

@@ -4,9 +4,7 @@ package io.tagbahn.client.internal.calls;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.Diagnostics;
-import io.tagbahn.semantics.SparqlSelector;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -20,32 +18,9 @@ final class TermWarningLog {
 
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
-    /** The caller's own selector, until a call uses it as it is. So far, each call may add the values that it lacks. */
-    private volatile Optional<CallTarget> template = Optional.empty();
-
-    private volatile List<String> ofTemplate = List.of();
-
-    TermWarningLog() {}
-
-    TermWarningLog(SparqlSelector own) {
-        this.template = Optional.of(new CallTarget.Selected(own));
-    }
-
-    /** Logs the warnings about variables without a value that were held back. */
-    void templateCalled() {
-        template.ifPresent(target -> {
-            template = Optional.empty();
-            report(target, ofTemplate);
-        });
-    }
-
     /** Returns the warnings that are among the diagnostics. */
     List<String> report(CallTarget target, List<String> diagnostics) {
         Diagnostics warnings = Diagnostics.from(diagnostics).termWarnings();
-        if (template.filter(target::equals).isPresent()) {
-            ofTemplate = warnings;
-        }
-        boolean holdsBackVariables = template.filter(target::equals).isPresent();
         if (logged.size() >= REMEMBERED_MAX) {
             logged.retainAll(warnings.entries().stream()
                     .map(warning -> withoutValue(target, warning))
@@ -53,7 +28,7 @@ final class TermWarningLog {
         }
         for (Diagnostic warning : warnings.entries()) {
             String text = withoutValue(target, warning);
-            if (!(holdsBackVariables && warning.term().startsWith("?")) && logged.add(text)) {
+            if (logged.add(text)) {
                 log.warn("watching the hosts of {}: {}", target, text);
             }
         }

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -50,18 +51,20 @@ final class ValueRosters {
     }
 
     /** @throws InvalidArgument if the selector cannot run */
-    Destination destination(SparqlSelector selector) {
-        Followed known = bySelector.get(Objects.requireNonNull(selector, "selector"));
+    Destination destination(SparqlSelector asked) {
+        SparqlSelector selector = Objects.requireNonNull(asked, "selector").forCalls();
+        Followed known = bySelector.get(selector);
         if (known != null) {
             return known;
         }
         source.requireRunnable(selector);
-        displacement.count(context.nanos().getAsLong()).ifPresent(this::dropUnusedSince);
+        displacement.count(context.nanos().getAsLong()).ifPresent(since -> dropUnusedSince(since, _ -> true));
         return new Unfollowed(selector, Destination.Use.FIRST);
     }
 
     /** Like {@link #destination}, for values that are known to be new. */
-    Destination destinationOfNew(SparqlSelector selector) {
+    Destination destinationOfNew(SparqlSelector asked) {
+        SparqlSelector selector = asked.forCalls();
         Followed known = bySelector.get(selector);
         return known != null ? known : new Unfollowed(selector, Destination.Use.NEW);
     }
@@ -71,14 +74,17 @@ final class ValueRosters {
         return waitingNew.get();
     }
 
-    private synchronized void dropUnusedSince(long sinceNanos) {
+    private synchronized void dropUnusedSince(long sinceNanos, Predicate<SparqlSelector> isDroppable) {
         bySelector.values().stream()
-                .filter(values -> values.outcome.isDone() && values.usedNanos - sinceNanos < 0)
+                .filter(values -> values.outcome.isDone()
+                        && values.usedNanos - sinceNanos < 0
+                        && isDroppable.test(values.selector))
                 .forEach(Followed::drop);
     }
 
-    /** See {@link HealthMemory#sweep}. */
+    /** See {@link HealthMemory#sweep}. It also drops the idle values of a query that has {@code NOW()}, which would go on running. */
     List<List<TrackedHost>> sweep() {
+        dropUnusedSince(context.nanos().getAsLong() - IN_USE_FOR.toNanos(), SparqlSelector::lacksTime);
         return health.sweep();
     }
 

@@ -20,9 +20,9 @@ final class LastResort {
     /** How often the grace periods of the followers are checked. */
     private static final Duration RECHECK = Duration.ofMillis(500);
 
-    /** What a ranking of the vanished hosts depends on. */
-    private record Input(Set<InstanceId> hosts, long graphChanges) {
-        static final Input NONE = new Input(Set.of(), 0);
+    /** What a ranking of the vanished hosts depends on. The period counts the time if the query has {@code NOW()}. */
+    private record Input(Set<InstanceId> hosts, long graphChanges, long period) {
+        static final Input NONE = new Input(Set.of(), 0, 0);
     }
 
     private final SparqlSelector selector;
@@ -58,7 +58,8 @@ final class LastResort {
     boolean update(Update present) {
         boolean wasInUse = isInUse;
         Set<InstanceId> vanished = present.lacksHost() ? data.vanishedWithin(data.gracePeriod()) : Set.of();
-        Input input = vanished.isEmpty() ? Input.NONE : new Input(vanished, data.graphChanges());
+        long period = selector.lacksTime() ? polling.nanos().getAsLong() / RECHECK.toNanos() : 0;
+        Input input = vanished.isEmpty() ? Input.NONE : new Input(vanished, data.graphChanges(), period);
         if (rankingSinceNanos.isPresent() && ranking.isDone()) {
             rankingSinceNanos = OptionalLong.empty();
             // An empty ranking says nothing about the hosts that have vanished since it began.

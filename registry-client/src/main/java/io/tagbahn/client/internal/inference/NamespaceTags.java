@@ -57,6 +57,7 @@ public final class NamespaceTags implements CatalogMirror.Listener {
     private final OntologySource ontologies;
     private final OwnerThread thread;
     private final ReasonerPace pace;
+    private final AnsweredQueries answered;
     private final CatalogMirror entries;
     private final ReasonerRuns runs;
     private final SelectorRuns selectors;
@@ -75,10 +76,16 @@ public final class NamespaceTags implements CatalogMirror.Listener {
     private @Nullable Map<String, Boolean> changedDuringRun;
 
     public NamespaceTags(ClientContext client, OntologySource ontologies, OwnerThread thread) {
-        this(client, ontologies, thread, new ReasonerPace(client.nanos().getAsLong()));
+        this(client, ontologies, thread, new ReasonerPace(client.nanos().getAsLong()), new AnsweredQueries());
     }
 
-    private NamespaceTags(ClientContext client, OntologySource ontologies, OwnerThread thread, ReasonerPace pace) {
+    private NamespaceTags(
+            ClientContext client,
+            OntologySource ontologies,
+            OwnerThread thread,
+            ReasonerPace pace,
+            AnsweredQueries answered) {
+        this.answered = answered;
         this.client = client.withoutFallback();
         this.ontologies = ontologies;
         this.thread = thread;
@@ -88,7 +95,11 @@ public final class NamespaceTags implements CatalogMirror.Listener {
                 this.client.unrecorded().polling(), client.config().inference(), this);
         this.runs = new ReasonerRuns(client, thread, pace, this);
         this.selectors = new SelectorRuns(
-                client, thread, runs, selector -> listener.ifPresent(follower -> follower.providersChanged(selector)));
+                client,
+                thread,
+                runs,
+                answered,
+                selector -> listener.ifPresent(follower -> follower.providersChanged(selector)));
         this.notifyTask = new CoalescingTask(thread, client.timer(), () -> listener.ifPresent(Listener::statusChanged));
         this.index = TagIndex.empty(TermClosure.empty()).withNames(entries::contains);
         this.indexOfGraph = index;
@@ -96,7 +107,7 @@ public final class NamespaceTags implements CatalogMirror.Listener {
 
     /** Returns the tags of another namespace, which has its own facts and conclusions. Thread-safe. */
     NamespaceTags inNamespace(Namespace namespace) {
-        return new NamespaceTags(client.inNamespace(namespace), ontologies, thread, pace);
+        return new NamespaceTags(client.inNamespace(namespace), ontologies, thread, pace, answered);
     }
 
     /** Returns the view of the client that reads only this namespace. Thread-safe. */

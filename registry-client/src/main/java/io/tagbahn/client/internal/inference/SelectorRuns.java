@@ -45,6 +45,9 @@ final class SelectorRuns {
     /** The thread of a call may be an event loop. */
     private static final Duration FILTER_TIME_MAX = Duration.ofMillis(10);
 
+    /** How often a followed query runs if it has {@code NOW()}. */
+    private static final Duration CLOCK_TICK = Duration.ofMillis(400);
+
     /** Stands for the text of all queries that are being stored. They take turns, and do not wait behind the runs that they would save. */
     private static final String STORING = "";
 
@@ -58,6 +61,7 @@ final class SelectorRuns {
     private final OwnerThread thread;
     private final QueryQueue queue;
     private final ReasonerRuns reasoner;
+    private final AnsweredQueries answered;
     private final Consumer<SparqlSelector> listener;
 
     /** Least recently used first. */
@@ -67,7 +71,13 @@ final class SelectorRuns {
     private int largestResult = 1;
 
     /** @param listener called with a selector whose result should be read again */
-    SelectorRuns(ClientContext client, OwnerThread thread, ReasonerRuns reasoner, Consumer<SparqlSelector> listener) {
+    SelectorRuns(
+            ClientContext client,
+            OwnerThread thread,
+            ReasonerRuns reasoner,
+            AnsweredQueries answered,
+            Consumer<SparqlSelector> listener) {
+        this.answered = answered;
         this.client = client;
         this.thread = thread;
         this.queue = new QueryQueue(client);
@@ -93,7 +103,9 @@ final class SelectorRuns {
 
     /** Returns a new result for a copy, whose graph may be older than the reasoner's. */
     Result follow(SparqlSelector selector, Supplier<Optional<ReasonerRuns.Graph>> graphs) {
-        return new Result(selector, graphs, Urgency.REFRESH);
+        Result result = new Result(selector, graphs, Urgency.REFRESH);
+        result.followClock();
+        return result;
     }
 
     private long presentRun() {
@@ -122,11 +134,13 @@ final class SelectorRuns {
      */
     Providers select(SparqlSelector selector, FactGraph graph, long askedNanos) {
         try {
+            answered.check(selector, graph, reasoner.factTerms());
+            SparqlSelector timed = selector.at(client.clock());
             return graph.select(
-                    selector,
+                    timed,
                     budget(selector, askedNanos, graph.limits()),
                     reasoner.factTerms(),
-                    () -> storeLater(selector, graph));
+                    () -> storeLater(timed, graph));
         } catch (RuntimeException | StackOverflowError e) {
             throw asInvalidQuery(selector, e);
         }
@@ -149,7 +163,9 @@ final class SelectorRuns {
                 FILTER_TIME_MAX,
                 () -> new InvalidArgument(ReasoningLimits.TIME, "filtering the stored rows takes too long"));
         try {
-            return queue.isClosed() ? Optional.empty() : graph.filterStoredRows(selector, budget, reasoner.factTerms());
+            return queue.isClosed()
+                    ? Optional.empty()
+                    : graph.filterStoredRows(selector.at(client.clock()), budget, reasoner.factTerms());
         } catch (RuntimeException e) {
             return Optional.empty(); // the whole query then runs, and reports the failure
         }
@@ -215,6 +231,7 @@ final class SelectorRuns {
 
         private long providersRun = NO_RUN;
         private @Nullable Run pending;
+        private boolean isAbandoned;
 
         private Result(SparqlSelector selector, Supplier<Optional<ReasonerRuns.Graph>> graphs, Urgency ofLaterRuns) {
             this.selector = selector;
@@ -241,6 +258,7 @@ final class SelectorRuns {
 
         /** Skips a run that has not started. */
         void abandon() {
+            isAbandoned = true;
             if (pending != null) {
                 pending.work().cancel(false);
             }
@@ -264,20 +282,39 @@ final class SelectorRuns {
                 throw cause.get();
             }
             cause.ifPresent(lag::reasoningFailed);
-            if (pending != null) {
+            if (pending != null && readsNewGraph()) {
                 lag.lacksChange(pending.graph().changedNanos());
             }
             return providers;
         }
 
+        private boolean readsNewGraph() {
+            return pending != null && pending.graph().run() != graphRun;
+        }
+
+        private void followClock() {
+            if (selector.lacksTime() && !isAbandoned && !queue.isClosed()) {
+                repeatAtPresentTime();
+                client.polling().after(CLOCK_TICK, () -> runOnThread(this::followClock));
+            }
+        }
+
+        /** Runs a query that has {@code NOW()} on the same graph again. */
+        private void repeatAtPresentTime() {
+            if (selector.lacksTime() && pending == null && failure.isEmpty()) {
+                graph().filter(graph -> graph.run() == graphRun).ifPresent(this::start);
+            }
+        }
+
         /** Returns the providers only if they reflect the last run of the reasoner. */
         Optional<Providers> current() {
             update();
-            return pending == null && failure.isEmpty() && graph().isPresent() ? providers : Optional.empty();
+            return !readsNewGraph() && failure.isEmpty() && graph().isPresent() ? providers : Optional.empty();
         }
 
         /** Completes when the query has read the present graph. If there is an earlier result, it gives up after a moment. */
         CompletableFuture<Void> await(Lag lag) {
+            repeatAtPresentTime();
             update();
             if (graph().isPresent()
                     || reasoner.refusal(predicates).isPresent()
@@ -295,12 +332,12 @@ final class SelectorRuns {
         private CompletableFuture<Void> await(long wantedRun, Lag lag) {
             update();
             Run run = pending;
-            if (run == null || graphRun >= wantedRun) {
+            if (run == null || (graphRun >= wantedRun && readsNewGraph())) {
                 return CompletableFuture.completedFuture(null);
             }
             return (providers.isEmpty() ? run.done() : run.backlog().await(run.done(), lag))
                     .thenComposeAsync(
-                            done -> run.done().isDone()
+                            done -> run.done().isDone() && graphRun < wantedRun
                                     ? await(wantedRun, lag)
                                     : CompletableFuture.completedFuture(null),
                             thread);
@@ -332,9 +369,15 @@ final class SelectorRuns {
             CompletionStage<Providers> ended = work;
             ended.whenComplete((found, error) -> runOnThread(() -> {
                 if (!work.isCancelled()) {
+                    // The passing of time rarely changes anything.
+                    boolean isNews =
+                            graph().filter(latest -> latest.run() == graphRun).isEmpty()
+                                    || !providers.equals(Optional.ofNullable(found));
                     finish(graph.run(), cost, found, error);
                     run.done().complete(null);
-                    listener.accept(selector);
+                    if (isNews) {
+                        listener.accept(selector);
+                    }
                 }
             }));
         }

@@ -203,6 +203,11 @@ public final class ClientRuntime implements ClientContext, ClientEngine, AutoClo
     }
 
     @Override
+    public InstantSource clock() {
+        return shared.clock;
+    }
+
+    @Override
     public LongSupplier nanos() {
         return shared.nanos;
     }

@@ -10,6 +10,7 @@ import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Namespace;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -36,6 +37,8 @@ public interface ClientContext {
     Scheduler timer();
 
     LongSupplier nanos();
+
+    InstantSource clock();
 
     /** Reads a clock that counts the CPU time of the current thread, and of the runs of the reasoner for which it has waited. */
     long threadCpuNanos();

@@ -28,7 +28,7 @@ class TermWarningLogTest {
         List<String> logged = new CopyOnWriteArrayList<>();
         logger.setFilter(line -> logged.add(line.getMessage()));
         SparqlSelector own = SparqlSelector.parse("SELECT ?provider { ?provider <urn:curency> ?currency }");
-        TermWarningLog warnings = new TermWarningLog(own);
+        TermWarningLog warnings = new TermWarningLog();
 
         for (String term : List.of("urn:XAA", "urn:XAB", "urn:curency", "urn:XAC", "urn:curency")) {
             warnings.report(

@@ -58,7 +58,7 @@ class DeploySimulationTest {
     private static final String WHERE =
             "{ ?provider a :payment ; %s :from ?from ; :to ?to ; :fee ?fee FILTER (?from <= ?key && ?key < ?to)"
                     + " FILTER NOT EXISTS { ?provider :suspended :yes }"
-                    + " FILTER NOT EXISTS { ?provider :licence ?licence . ?licence :revoked :yes } } ORDER BY ?fee";
+                    + " FILTER NOT EXISTS { ?provider :licence ?licence . ?licence :revoked :yes } }";
 
     enum Use {
         NAME,
@@ -128,7 +128,7 @@ class DeploySimulationTest {
             fleet = new SimulatedFleet(timer, node, new Random(random.nextLong()), form);
             use = List.of(Use.values()).get(Math.floorMod(seed, Use.values().length));
             selector = TestShop.selector(WHERE.formatted(form == Form.OWNED ? "" : ":offers ?offer . ?offer")
-                    + (random.nextBoolean() ? " LIMIT 1" : ""));
+                    + (random.nextBoolean() ? " ORDER BY ?fee LIMIT 1" : ""));
             callTime = Duration.ofMillis(List.of(10, 10, 10, 500, 30_000).get(random.nextInt(5)));
             timeout = callTime.plusMillis(List.of(190, 1_000, 30_000, 30_000).get(random.nextInt(4)));
             hasSteadyChanges = random.nextInt(3) == 0;

@@ -25,6 +25,8 @@ import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The inference of one client over an {@link InMemoryNamespace}. The real reasoner runs, but on the test's thread and in virtual time. */
 final class SimulatedInference implements ClientContext {
+
+    private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
 
     final SteppedTimer timer = new SteppedTimer();
     final InMemoryNamespace node = new InMemoryNamespace(timer);
@@ -217,6 +221,11 @@ final class SimulatedInference implements ClientContext {
     @Override
     public Scheduler timer() {
         return timer;
+    }
+
+    @Override
+    public InstantSource clock() {
+        return () -> START.plusNanos(timer.getAsLong());
     }
 
     @Override
