@@ -154,6 +154,7 @@ final class DrawnMarket {
         if (isDescribed) {
             facts.add(provider + " :flatFee " + fee() + " ; :upTo " + amount());
         }
+        facts.addAll(DrawnDoubts.facts(random, provider));
         // The description of a provider may come with further plain tags.
         String described = isDescribed ? String.join(" .\n", facts) + " ." : "";
         String plain = !isDescribed
@@ -211,6 +212,7 @@ final class DrawnMarket {
         for (int part = random.nextInt(3); part > 0; part--) {
             where.append(' ').append(condition(part));
         }
+        where.append(' ').append(random.nextInt(3) == 0 ? DrawnDoubts.condition(random) : "");
         return where + pick(" FILTER (?provider != ?other) }", " FILTER (?provider NOT IN (?other, :p9)) }");
     }
 

@@ -42,6 +42,9 @@ final class OracleSimulationTest {
     private static final int QUERIES = 5;
     private static final int STEPS = 8;
 
+    /** A comment in place of the limit that calls and watches imply. */
+    private static final String IMPLIED_LIMIT = " # LIMIT 1";
+
     private static final Map<String, SparqlSelector> PARSED = new HashMap<>();
 
     /** A query with values. */
@@ -49,13 +52,17 @@ final class OracleSimulationTest {
 
         SparqlSelector selector() {
             SparqlSelector parsed = PARSED.computeIfAbsent(where + " ORDER BY ?fee" + limit, TestShop::selector);
+            parsed = limit.equals(IMPLIED_LIMIT) ? parsed.forCalls() : parsed;
             return where.contains("?amount")
                     ? parsed.withTurtle("amount", amount)
                     : parsed.withTurtle("currency", currency).withTurtle("other", other);
         }
 
         String withValues() {
-            return where.replace("?currency", currency).replace("?other", other).replace("?amount", amount);
+            return DrawnDoubts.spellOut(where)
+                    .replace("?currency", currency)
+                    .replace("?other", other)
+                    .replace("?amount", amount);
         }
     }
 
@@ -94,7 +101,12 @@ final class OracleSimulationTest {
         inference.follow(TestShop.selector("{ ?provider :suspended true }"));
         for (int i = 0; i < QUERIES; i++) {
             String where = i < QUERIES - 1 ? market.where() : market.whereAboutVersions();
-            Asked asked = new Asked(where, market.currency(), ":p9", market.amount(), i % 2 == 1 ? " LIMIT 1" : "");
+            Asked asked = new Asked(
+                    where,
+                    market.currency(),
+                    ":p9",
+                    market.amount(),
+                    List.of("", " LIMIT 1", "", IMPLIED_LIMIT).get(i % 4));
             followed.put(asked, inference.follow(asked.selector()));
         }
         inference.node.tagDelays = () -> Duration.ofMillis(random.nextInt(100));
