@@ -282,7 +282,7 @@ class DescriptionAgreementTest {
                         host.getKey(), "acme", /* hasDescription= */ true, graphOf(utf8(host.getValue()))))
                 .toList();
         Map<Integer, Double> fees = new SelectorOracle(graphOf(SHOP.document()))
-                .judge(hosts)
+                .judge(hosts, Set.of())
                 .fees(CHEAPEST.substring(0, CHEAPEST.indexOf("ORDER BY")).replace("?days", Integer.toString(DAYS)));
         return fees.values().stream()
                 .distinct()

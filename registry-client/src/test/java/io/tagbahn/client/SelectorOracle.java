@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.jena.graph.Graph;
@@ -37,7 +39,7 @@ import org.apache.jena.vocabulary.SKOS;
 
 /**
  * Says which hosts a selector should choose, with bare Jena on the documents as they were written. Each host is judged on a graph of its
- * own: the ontologies, its statements, and the statements of other hosts about the resources of which it says nothing. ARQ runs without
+ * own: the ontologies, its statements, and those of other hosts that {@link OracleRivals} lets it see. ARQ runs without
  * its optimizer, and compares values as {@link OracleValues} tells it.
  */
 public final class SelectorOracle {
@@ -107,21 +109,9 @@ public final class SelectorOracle {
                 .orElse(term);
     }
 
-    private Graph graphFor(Host host, Collection<Host> all) {
+    private Graph graphOf(List<Triple> ofHosts) {
         List<Triple> stated = new ArrayList<>(ontologies.find().toList());
-        stated.addAll(host.statements().find().toList());
-        Set<Node> own = host.statements()
-                .find()
-                .mapWith(fact -> nameOf(fact.getSubject()))
-                .toSet();
-        all.forEach(other -> other.statements()
-                .find()
-                .filterDrop(fact -> own.contains(nameOf(fact.getSubject())))
-                // What a description says with its provider as the object is about that provider too.
-                .filterDrop(fact -> other.hasDescription()
-                        && own.contains(nameOf(fact.getObject()))
-                        && fact.getObject().hasURI(TestShop.NS + other.provider()))
-                .forEach(stated::add));
+        stated.addAll(ofHosts);
         Graph entailed = ModelFactory.createDefaultModel().getGraph();
         stated.forEach(fact -> entail(fact, entailed));
         for (Triple axiom : inverses) {
@@ -145,19 +135,24 @@ public final class SelectorOracle {
     }
 
     /** Prepares the graph of each host, for any number of queries. */
-    public Verdicts judge(Collection<Host> hosts) {
+    public Verdicts judge(Collection<Host> hosts, Set<Integer> drained) {
+        OracleRivals rivals = new OracleRivals(List.copyOf(hosts), drained, this::nameOf);
         Map<Host, Graph> graphs = new HashMap<>();
-        hosts.forEach(host -> graphs.put(host, graphFor(host, hosts)));
-        return new Verdicts(graphs);
+        hosts.forEach(host -> graphs.put(host, graphOf(rivals.statementsFor(host))));
+        return new Verdicts(graphs, rivals);
     }
 
     /** The graphs of some hosts. */
     public final class Verdicts {
 
         private final Map<Host, Graph> graphs;
+        private final OracleRivals rivals;
+        private final Graph live;
 
-        private Verdicts(Map<Host, Graph> graphs) {
+        private Verdicts(Map<Host, Graph> graphs, OracleRivals rivals) {
             this.graphs = graphs;
+            this.rivals = rivals;
+            this.live = graphOf(rivals.liveStatements());
         }
 
         /**
@@ -166,15 +161,33 @@ public final class SelectorOracle {
          * @param where a group of patterns, with values in place of its parameters
          */
         public Map<Integer, Double> fees(String where) {
-            Query query = QueryFactory.create("PREFIX : <" + TestShop.NS + "> SELECT * "
+            Predicate<Triple> isCompared = rivals.comparedBy(where);
+            Map<Host, Graph> seen = new HashMap<>();
+            graphs.forEach((host, graph) -> graph.find()
+                    .filterDrop(isCompared.and(triple -> !live.contains(triple)))
+                    .forEach(seen.computeIfAbsent(host, _ -> ModelFactory.createDefaultModel().getGraph())::add));
+            Map<List<Object>, List<Node>> ofRivals = new HashMap<>();
+            BiFunction<Host, String, List<Node>> values = (rival, patterns) -> ofRivals.computeIfAbsent(
+                    List.of(rival, patterns),
+                    _ -> QueryExec.graph(seen.get(rival)).query(queryOf(patterns)).select().stream()
+                            .map(row -> row.get("value"))
+                            .toList());
+            Map<Integer, Double> fees = new TreeMap<>();
+            seen.forEach((host, graph) -> addFees(host, graph, rivals.withRivalsOf(host, where, values), fees));
+            return fees;
+        }
+
+        private Query queryOf(String where) {
+ return QueryFactory.create("PREFIX : <" + TestShop.NS + "> SELECT * "
                     + TERM.matcher(where)
                             .replaceAll(term -> Matcher.quoteReplacement("<" + rename(term.group()) + ">")));
-            Map<Integer, Double> fees = new TreeMap<>();
-            graphs.forEach((host, graph) -> {
+}
+
+ private void addFees(Host host, Graph graph, String where, Map<Integer, Double> fees) {
                 Node provider = rename(":" + host.provider());
                 try (QueryExec execution = QueryExec.graph(graph)
-                        .query(query)
-                        .set(ARQConstants.sysOptimizerFactory, (RewriteFactory) _ -> OracleValues::rewrite)
+.query(queryOf(where))
+.set(ARQConstants.sysOptimizerFactory, (RewriteFactory) _ -> OracleValues::rewrite)
                         .build()) {
                     execution.select().forEachRemaining(row -> {
                         if (provider.equals(row.get("provider"))) {
@@ -182,8 +195,6 @@ public final class SelectorOracle {
                         }
                     });
                 }
-            });
-            return fees;
         }
     }
 

@@ -121,6 +121,9 @@ final class DrawnMarket {
     }
 
     Host host(int port) {
+        if (random.nextInt(5) == 0) {
+ return new DrawnRivals(random).auditor(port);
+}
         String provider = provider();
         int kind = random.nextInt(8);
         boolean isDescribed = kind < 5;
@@ -249,6 +252,9 @@ final class DrawnMarket {
         if (random.nextInt(5) < 2) {
             return conditionOnValues().replaceAll("(?<=\\?[xy])#", Integer.toString(part));
         }
+        if (random.nextInt(4) == 0) {
+ return new DrawnRivals(random).condition().replace("#", Integer.toString(part));
+}
         return pick(
                         "FILTER NOT EXISTS { ?provider :suspended true }",
                         "MINUS { ?provider :suspended true }",

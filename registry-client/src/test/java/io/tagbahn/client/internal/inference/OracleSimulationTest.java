@@ -114,8 +114,7 @@ final class OracleSimulationTest {
         for (int step = 0; step < STEPS; step++) {
             verdicts = market.oracle()
                     .judge(hosts.values().stream()
-                            .map(DrawnMarket.Host::written)
-                            .toList());
+                            .map(DrawnMarket.Host::written).toList(), drained);
             checkCopy();
             for (Asked asked : followed.keySet()) {
                 check(
