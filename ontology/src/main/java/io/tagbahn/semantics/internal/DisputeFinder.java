@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal;
 
+import io.tagbahn.semantics.internal.sparql.ProviderQuery;
+import io.tagbahn.semantics.internal.local.FactGroups;
+import java.util.stream.Stream;
+import java.util.function.Consumer;
+import java.util.Optional;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.description.NamedParts;
@@ -28,22 +33,32 @@ final class DisputeFinder {
     /** The most statements whose hosts one query needs. */
     static final int STATEMENTS_MAX = 5_000;
 
+    /** A resource with more links, such as a currency, counts as linked by every host. */
+    private static final int LINKS_MAX = 100;
+
     private static final int QUERIES_MAX = 100;
 
     private final Graph graph;
     private final OwnStatements own;
     private final SharedFacts shared;
     private final Versions versions;
+    private final TagReasoner reasoner;
+    private final Twins twins;
 
     private final Set<Node> named = new HashSet<>();
 
     /** The resources on which hosts can disagree. */
     private final List<Node> open;
 
+    /** The tags that may link each of them to a provider. */
+    private final Map<Node, List<String>> links = new HashMap<>();
+
     private final Map<String, DisputableFacts> byQuery = new ConcurrentHashMap<>();
 
-    DisputeFinder(Graph graph, OwnStatements own, Versions versions) {
+    DisputeFinder(Graph graph, OwnStatements own, Versions versions, TagReasoner reasoner) {
         this.graph = graph;
+ this.reasoner = reasoner;
+ this.twins = new Twins(graph, own);
         this.own = own;
         this.shared = own.shared();
         this.versions = versions;
@@ -55,6 +70,30 @@ final class DisputeFinder {
                                         || shared.about(resource).size() > 1)))
                 .sorted(Comparator.comparing(Node::getURI))
                 .toList();
+        if (!open.isEmpty()) {
+            findLinks();
+        }
+    }
+
+    private void findLinks() {
+        open.forEach(resource -> links.put(resource, new ArrayList<>()));
+        Consumer<String> add = link -> Optional.ofNullable(links.get(targetOf(link))).ifPresent(all -> all.add(link));
+        own.links().forEach((_, ofDescription) -> ofDescription.forEach(add));
+        shared.all().stream().filter(NamedParts::isLink).forEach(add);
+        // A part may also lead to its provider, which is known by its type.
+        links.forEach((resource, all) -> shared.about(resource).stream()
+                .filter(NamedParts::isLink)
+                .flatMap(link -> shared.about(targetOf(link)).stream())
+                .filter(NamedParts::isType)
+                .forEach(all::add));
+    }
+
+    private Node targetOf(String link) {
+        return versions.synonyms().nameOf(Vocabulary.node(NamedParts.objectOf(link).orElseThrow()));
+    }
+
+    Twins twins() {
+        return twins;
     }
 
     /** Collects the {@link #named} parts. Returns those of which one description has all statements, and to which no plain tag leads. */
@@ -88,14 +127,14 @@ final class DisputeFinder {
     }
 
     DisputableFacts disputable(SparqlSelector selector) {
-        if (open.isEmpty()) {
+        if (open.isEmpty() && selector.query().compared().isEmpty()) {
             return DisputableFacts.NONE;
         }
         if (byQuery.size() >= QUERIES_MAX) {
             byQuery.clear();
         }
         return byQuery.computeIfAbsent(
-                selector.text(), text -> disputable(selector.query().patterns()));
+                selector.text(), _ -> disputable(selector.query()));
     }
 
     /** Returns whether a pattern, with any values, matches a statement about a resource. */
@@ -103,123 +142,121 @@ final class DisputeFinder {
         Synonyms synonyms = versions.synonyms();
         Node predicate = pattern.getPredicate().isURI() ? synonyms.nameOf(pattern.getPredicate()) : Node.ANY;
         Node object = pattern.getObject().isURI() && predicate.equals(RDF.Nodes.type) ? pattern.getObject() : Node.ANY;
-        List<Node> predicates = new ArrayList<>(synonyms.inverses().getOrDefault(predicate, List.of()));
-        predicates.add(predicate);
         return synonyms.spellingsOf(resource).stream()
-                .anyMatch(subject -> predicates.stream()
-                        .flatMap(name -> synonyms.spellingsOf(name).stream())
+                .anyMatch(subject -> predicatesOf(predicate)
                         .anyMatch(link -> synonyms.spellingsOf(object).stream()
                                 .anyMatch(value -> graph.contains(subject, link, value))));
     }
 
-    private DisputableFacts disputable(List<Triple> patterns) {
+    private DisputableFacts disputable(ProviderQuery query) {
         // Any pattern may match what a version of a provider states, which must not count for its other hosts.
         List<Node> read = open.stream()
                 .filter(resource -> versions.find(resource) != null
-                        || patterns.stream().anyMatch(pattern -> reads(pattern, resource)))
+                        || query.patterns().stream().anyMatch(pattern -> reads(pattern, resource)))
                 .toList();
-        DisputableFacts all = within(read);
-        return all.isComplete()
-                ? all
-                : within(read.stream()
-                        .filter(resource -> versions.find(resource) != null || !hasOneValueEach(resource))
-                        .toList());
-    }
-
-    /** Returns the statements about as many resources as the limit allows. */
-    private DisputableFacts within(List<Node> wanted) {
+        boolean fits = read.stream().mapToInt(resource -> shared.readAbout(resource).size()).sum() <= STATEMENTS_MAX;
         Set<String> statements = new LinkedHashSet<>();
-        List<String> resources = new ArrayList<>();
-        for (Node resource : wanted) {
-            if (statements.size() + shared.readAbout(resource).size() <= STATEMENTS_MAX) {
-                resources.add(resource.getURI());
+        Set<Node> resources = new LinkedHashSet<>();
+        Set<String> providers = new HashSet<>();
+        for (Node resource : read) {
+            Versions.Provider described = versions.find(resource);
+            if (fits || ((described != null || !hasOneValueEach(resource))
+                    && statements.size() + shared.readAbout(resource).size() <= STATEMENTS_MAX)) {
+                resources.add(resource);
                 statements.addAll(shared.about(resource));
+                Stream.ofNullable(described).flatMap(provider -> provider.versions().stream()).forEach(version -> providers.add(version.getURI()));
             }
         }
-        return new DisputableFacts(statements, resources, resources.size() == wanted.size());
-    }
-
-    /** Returns the statements about resources on which hosts may really disagree. Usually all statements have the same hosts. */
-    private Set<String> contested(Map<String, Set<InstanceId>> hostsByStatement) {
-        Set<String> contested = new HashSet<>();
-        for (Node resource : open) {
-            List<String> statements = shared.about(resource);
-            Set<InstanceId> ofFirst = hostsByStatement.get(statements.get(0));
-            if (versions.find(resource) != null
-                    || named.contains(resource)
-                    || statements.stream()
-                            .anyMatch(statement -> !Objects.equals(ofFirst, hostsByStatement.get(statement)))) {
-                statements.stream().filter(hostsByStatement::containsKey).forEach(contested::add);
-            }
-        }
-        return contested;
-    }
-
-    Disputes find(Map<String, Set<InstanceId>> hostsByStatement, Map<String, Set<InstanceId>> hostsByProvider) {
-        Set<String> contested = contested(hostsByStatement);
-        if (contested.isEmpty()) {
-            return Disputes.NONE;
-        }
-        Map<InstanceId, List<String>> statementsByHost = new HashMap<>();
-        contested.forEach(statement -> hostsByStatement
-                .getOrDefault(statement, Set.of())
-                .forEach(host -> statementsByHost
-                        .computeIfAbsent(host, first -> new ArrayList<>())
-                        .add(statement)));
-        Map<Node, Set<String>> known = shared.byResource(contested);
-        Map<String, Set<Disputes.Group>> groups = new HashMap<>();
-        Map<Node, List<String>> statements = new HashMap<>();
-        hostsByProvider.forEach((provider, hosts) -> {
-            Map<InstanceId, Map<Node, Set<String>>> stated = new HashMap<>();
-            hosts.forEach(host -> stated.put(host, shared.byResource(statementsByHost.getOrDefault(host, List.of()))));
-            Set<Node> disputed = disputedAmong(stated, shared.byResource(own.of(provider)), known);
-            if (!disputed.isEmpty()) {
-                disputed.forEach(resource -> statements.computeIfAbsent(
-                        resource,
-                        first -> known.getOrDefault(resource, Set.of()).stream()
-                                .sorted()
-                                .toList()));
-                groups.put(provider, groupsOf(stated, disputed));
+        resources.stream().map(this::linksOf).forEach(some -> {
+            if (some.size() <= LINKS_MAX && statements.size() + some.size() <= STATEMENTS_MAX) {
+                statements.addAll(some);
             }
         });
-        return groups.isEmpty() ? Disputes.NONE : new Disputes(groups, statements);
-    }
-
-    /** A resource is disputed if neither the common view nor that of the description shows a host what it states. */
-    private Set<Node> disputedAmong(
-            Map<InstanceId, Map<Node, Set<String>>> stated,
-            Map<Node, Set<String>> described,
-            Map<Node, Set<String>> known) {
-        Set<Node> disputed = new HashSet<>();
-        stated.values()
-                .forEach(ofHost -> ofHost.forEach((resource, statements) -> {
-                    Set<String> inDescription = described.get(resource);
-                    if (inDescription != null
-                            ? !inDescription.containsAll(statements)
-                            : versions.find(resource) != null || !statements.equals(known.get(resource))) {
-                        disputed.add(resource);
-                    }
-                }));
-        return disputed;
-    }
-
-    private Set<Disputes.Group> groupsOf(Map<InstanceId, Map<Node, Set<String>>> stated, Set<Node> disputed) {
-        Map<Map<Node, Set<String>>, Set<InstanceId>> byStatements = new HashMap<>();
-        stated.forEach((host, ofHost) -> {
-            ofHost.keySet().retainAll(disputed);
-            byStatements.computeIfAbsent(ofHost, first -> new HashSet<>()).add(host);
+        own.parts().forEach((description, parts) -> {
+            if (!resources.isEmpty() && parts.stream().map(shared::nameOf).anyMatch(resources::contains)) {
+                providers.add(description);
+            }
         });
-        List<String> contested = byStatements.keySet().stream()
-                .flatMap(ofGroup -> flatten(ofGroup).stream())
-                .toList();
-        return byStatements.entrySet().stream()
-                .map(group -> new Disputes.Group(
-                        group.getKey(),
-                        new HostGroup(group.getValue(), HostGroup.Condition.of(contested, flatten(group.getKey())))))
-                .collect(Collectors.toSet());
+        Map<Triple, List<String>> compared = sourcesOf(query.compared());
+        Set<String> sources = compared.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+        boolean knowsRivals = sources.size() <= STATEMENTS_MAX;
+        for (String source : knowsRivals ? sources : Set.<String>of()) {
+            boolean isStatement = source.startsWith("<");
+            (isStatement ? statements : providers).add(source);
+            if (isStatement && shared.about(shared.nameOf(source)).stream().anyMatch(NamedParts::isType)) {
+                providers.add(shared.nameOf(source).getURI());
+            }
+        }
+        return new DisputableFacts(
+                statements,
+                resources.stream().map(Node::getURI).toList(),
+                providers,
+                knowsRivals ? compared : Map.of(),
+                fits && knowsRivals);
     }
 
-    private static List<String> flatten(Map<Node, Set<String>> statements) {
-        return statements.values().stream().flatMap(Set::stream).toList();
+    private List<String> linksOf(Node resource) {
+        return links.getOrDefault(resource, List.of());
+    }
+
+    /** Returns the description or the shared statements that yield each triple that matches a pattern, unless an ontology yields it. */
+    private Map<Triple, List<String>> sourcesOf(Set<Triple> patterns) {
+        Synonyms synonyms = versions.synonyms();
+        Map<Triple, List<String>> sources = new HashMap<>();
+        Set<Triple> ofShared = new HashSet<>();
+        for (Triple pattern : patterns) {
+            predicatesOf(synonyms.nameOf(pattern.getPredicate()))
+                    .flatMap(link -> synonyms.spellingsOf(pattern.getObject()).stream().flatMap(object -> graph.stream(Node.ANY, link, object)))
+                    .forEach(triple -> FactGroups.ownerOf(triple.getSubject())
+                            .ifPresentOrElse(owner -> sources.put(triple, List.of(owner)), () -> ofShared.add(triple)));
+        }
+        for (Node subject : ofShared.stream().map(Triple::getSubject).filter(Node::isURI).collect(Collectors.toSet())) {
+            for (String statement : shared.readAbout(synonyms.nameOf(subject))) {
+                reasoner.hierarchy()
+                        .implied(FactInput.tripleOf(statement))
+                        .filter(ofShared::contains)
+                        .forEach(triple -> sources.computeIfAbsent(triple, _ -> new ArrayList<>(1)).add(statement));
+            }
+            reasoner.ontologyFacts().find(subject, Node.ANY).stream()
+                    .flatMap(reasoner.hierarchy()::implied)
+                    .forEach(sources::remove);
+        }
+        return sources;
+    }
+
+    /** Returns the spellings of a predicate and of its inverses. */
+    private Stream<Node> predicatesOf(Node name) {
+        Synonyms synonyms = versions.synonyms();
+        return Stream.concat(Stream.of(name), synonyms.inverses().getOrDefault(name, List.of()).stream())
+                .flatMap(predicate -> synonyms.spellingsOf(predicate).stream());
+    }
+
+    /** Usually all statements about a resource have the same hosts. */
+    private boolean isContested(Node resource, Map<String, Set<InstanceId>> hostsByStatement) {
+        List<String> statements = shared.about(resource);
+        Set<InstanceId> ofFirst = hostsByStatement.get(statements.getFirst());
+        return ofFirst != null && (versions.find(resource) != null
+                || named.contains(resource)
+                || statements.stream().anyMatch(statement -> !ofFirst.equals(hostsByStatement.get(statement))));
+    }
+
+    Disputes find(
+            Map<String, Set<InstanceId>> hostsByStatement,
+            Map<String, Set<InstanceId>> hostsByProvider,
+            Set<String> drained) {
+        return new DisputeSearch(own, versions, hostsByStatement, hostsByProvider)
+                .find(
+                        open.stream()
+                                .filter(resource -> isContested(resource, hostsByStatement))
+                                .collect(Collectors.toMap(resource -> resource, this::linksOf)),
+                        drained.stream().filter(source -> !hasLiveTwin(source, drained)).collect(Collectors.toSet()));
+    }
+
+    /** Such a version changes no answer, so it need not make the queries run again. */
+    private boolean hasLiveTwin(String source, Set<String> drained) {
+        Versions.Provider provider = source.startsWith("<") ? null : versions.find(Vocabulary.node(source));
+        return provider != null
+                && provider.versions().stream().anyMatch(version -> !drained.contains(version.getURI()))
+                && twins.agree(provider);
     }
 }

@@ -4,26 +4,32 @@ package io.tagbahn.semantics.internal;
 import io.tagbahn.model.InstanceId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.jena.graph.Node;
 
 /**
- * The providers whose hosts disagree with other hosts in their plain tags. Immutable.
+ * What the hosts of the statements tell about a graph, and its descriptions do not. Immutable.
  *
- * @param groups all known hosts of each such provider, by its IRI in the reasoner's graph
+ * @param groups all known hosts of each provider that needs a view of its own, by its IRI in the reasoner's graph
  * @param statements those statements about the disputed resources whose hosts are known
+ * @param drained the descriptions and statements that a query compares, and of which no host can take calls
  */
-public record Disputes(Map<String, Set<Group>> groups, Map<Node, List<String>> statements) {
+public record Disputes(Map<String, Set<Group>> groups, Map<Node, List<String>> statements, Set<String> drained) {
 
-    public static final Disputes NONE = new Disputes(Map.of(), Map.of());
+    public static final Disputes NONE = new Disputes(Map.of(), Map.of(), Set.of());
 
-    /** @param stated what these hosts state about each disputed resource that they describe */
-    record Group(Map<Node, Set<String>> stated, HostGroup hosts) {}
+    /**
+     * @param stated the statements that count for these hosts, about each disputed resource that they describe
+     * @param hosts empty for all hosts of a description, including future ones
+     */
+    record Group(Map<Node, Set<String>> stated, Optional<HostGroup> hosts) {}
 
     /** Returns whether a host is in any group. */
     public boolean involves(InstanceId host) {
         return groups.values().stream()
                 .flatMap(Set::stream)
-                .anyMatch(group -> group.hosts().hosts().contains(host));
+                .flatMap(group -> group.hosts().stream())
+                .anyMatch(group -> group.hosts().contains(host));
     }
 }

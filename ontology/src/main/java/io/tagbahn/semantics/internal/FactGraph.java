@@ -103,7 +103,7 @@ public final class FactGraph {
         this.disputes = disputes;
     }
 
-    /** Returns the same graph, in which the hosts of some providers are judged by their own plain tags. */
+    /** Returns the same graph, in which the statements count as their hosts decide. */
     public FactGraph with(Disputes found) {
         FactGraph next = new FactGraph(contents, counts, checks, reasoner, facts, found);
         next.finder = finder;
@@ -130,7 +130,7 @@ public final class FactGraph {
     private HostViews views(boolean ofVersions) {
         HostViews known = ofVersions ? viewsOfVersions : views;
         if (known == null) {
-            known = new HostViews(contents, reasoner, disputes, ofVersions);
+            known = new HostViews(contents, reasoner, disputes, finder().twins(), ofVersions);
             if (ofVersions) {
                 viewsOfVersions = known;
             } else {
@@ -143,7 +143,7 @@ public final class FactGraph {
     private DisputeFinder finder() {
         DisputeFinder known = finder;
         if (known == null) {
-            known = new DisputeFinder(graph, contents.own(), contents.versions());
+            known = new DisputeFinder(graph, contents.own(), contents.versions(), reasoner);
             finder = known;
         }
         return known;
@@ -151,17 +151,18 @@ public final class FactGraph {
 
     /** Returns the statements whose hosts decide what a selector may count for each host. Usually there are none. */
     public DisputableFacts disputable(SparqlSelector selector) {
-        return contents.own().shared().resources().isEmpty() ? DisputableFacts.NONE : finder().disputable(selector);
+        return finder().disputable(selector);
     }
 
     /**
      * Finds the hosts that disagree.
      *
      * @param hostsByStatement for those of the {@link #disputable} statements whose hosts are known
+     * @param drained those sources of {@linkplain DisputableFacts#compared compared} triples of which no host can take calls
      */
     public Disputes findDisputes(
-            Map<String, Set<InstanceId>> hostsByStatement, Map<String, Set<InstanceId>> hostsByProvider) {
-        return finder().find(hostsByStatement, hostsByProvider);
+            Map<String, Set<InstanceId>> hostsByStatement, Map<String, Set<InstanceId>> hostsByProvider, Set<String> drained) {
+        return finder().find(hostsByStatement, hostsByProvider, drained);
     }
 
     /** Returns whether this graph knows something about a provider that a former one did not. See {@link ProviderNews}. */
@@ -323,7 +324,7 @@ public final class FactGraph {
         if (!asksAboutVersions(selector)) {
             return store.use(
                     selector,
-                    selector.query().indexableParameters(values, views(false).views()));
+                    selector.query().indexableParameters(values));
         }
         return comparesVersions(selector, values) ? List.of() : store.use(selector, List.of());
     }
@@ -358,7 +359,11 @@ public final class FactGraph {
             Node term = Vocabulary.node(iri);
             renamesTerms |= !names.termFor(term).equals(term);
         }
-        return new QueriedGraph(graph, counts, names, renamesTerms);
+        Map<Triple, List<String>> compared = disputes.drained().isEmpty() ? Map.of() : disputable(selector).compared();
+        return new QueriedGraph(graph, counts, names, renamesTerms, triple -> {
+            List<String> sources = compared.isEmpty() ? null : compared.get(triple);
+            return sources != null && disputes.drained().containsAll(sources);
+        });
     }
 
     /** Returns whether the checks of a selector's terms find nothing in the values that vary within an entry. */
@@ -409,7 +414,7 @@ public final class FactGraph {
     /** Returns the providers that some values of a selector could select, or empty if there are more than the maximum. */
     public Optional<Set<String>> candidates(SparqlSelector selector, Iterator<String> described, int max) {
         Views names = views(selector.query().asksAboutVersions()).views();
-        Graph common = new ViewGraph(graph, names, selector.query().linksToProviders(), () -> {});
+        Graph common = new ViewGraph(graph, names, selector.query().linksToProviders(), _ -> false, () -> {});
         return selector.query()
                 .required()
                 .find(common, counts, described, max)

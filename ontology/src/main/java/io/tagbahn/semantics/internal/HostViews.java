@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal;
 
+import java.util.Objects;
 import io.tagbahn.semantics.internal.description.OwnedIri;
 import io.tagbahn.semantics.internal.view.HostView;
 import io.tagbahn.semantics.internal.view.HostView.Own;
@@ -23,8 +24,8 @@ import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 
 /**
- * Builds the {@link Views} of a graph. A host is judged by its own statements: if it states anything about a resource, then what only
- * other hosts state about that resource does not count for it. Immutable once constructed.
+ * Builds the {@link Views} of a graph. Each hides the other versions of its provider and the other copies of its named parts, as far as
+ * the descriptions and the {@link DisputeSearch} tell them. Immutable once constructed.
  */
 final class HostViews {
 
@@ -46,7 +47,7 @@ final class HostViews {
 
     private final Views views;
 
-    HostViews(FactGraph.Contents contents, TagReasoner reasoner, Disputes disputes, boolean keepsGeneratedIris) {
+    HostViews(FactGraph.Contents contents, TagReasoner reasoner, Disputes disputes, Twins twins, boolean keepsGeneratedIris) {
         OwnStatements own = contents.own();
         this.graph = contents.graph();
         this.reasoner = reasoner;
@@ -54,9 +55,15 @@ final class HostViews {
         this.versions = keepsGeneratedIris ? new Versions(synonyms) : contents.versions();
         this.kept = Optional.of(contents.versions()).filter(all -> keepsGeneratedIris);
         this.disputes = disputes;
+        Set<Node> hidden = new HashSet<>();
         for (Node name : versions.merged()) {
             List<Node> all = versionsOf(name);
-            if (all.size() > 1 || !own.shared().readAbout(name).isEmpty()) {
+            boolean hasSharedFacts = !own.shared().readAbout(name).isEmpty();
+            if (!hasSharedFacts
+                    && twins.agree(Objects.requireNonNull(versions.find(name)))
+                    && all.stream().noneMatch(version -> disputes.groups().containsKey(version.getURI()))) {
+                hidden.addAll(all.subList(1, all.size()));
+            } else if (all.size() > 1 || hasSharedFacts) {
                 all.forEach(version -> byProvider.put(version, viewOf(version)));
             }
         }
@@ -76,7 +83,7 @@ final class HostViews {
             ofProvider.forEach(group -> all.add(viewOf(base, iri, group)));
         });
         all.addAll(byProvider.values());
-        this.views = new Views(versions, kept, all, judgedApart, namesOfCopies);
+        this.views = new Views(versions, kept, all, judgedApart, namesOfCopies, hidden);
     }
 
     Views views() {
@@ -99,13 +106,13 @@ final class HostViews {
             return new HostView(synonyms.nameOf(provider), provider, new HashMap<>());
         }
         Node name = described.name();
-        return new HostView(name, provider, new HashMap<>(Map.of(name, ownAs(name, provider))));
+        return new HostView(name, provider, new HashMap<>(Map.of(name, ownAs(name, List.of(provider)))));
     }
 
     /** Rules may conclude an axiom from another host's facts, so the axioms count only if an ontology describes the resource. */
-    private Own ownAs(Node name, Node subject) {
+    private Own ownAs(Node name, List<Node> subjects) {
         return new Own(
-                List.of(subject),
+                subjects,
                 List.of(),
                 synonyms.spellingsOf(name).stream()
                         .anyMatch(term -> reasoner.stated().mentions(term.getURI())));
@@ -115,27 +122,17 @@ final class HostViews {
         Map<Node, Own> parts = new HashMap<>();
         own.copiesOf(version.getURI()).forEach((name, copy) -> {
             namesOfCopies.put(copy, name);
-            parts.put(name, ownAs(name, copy));
+            parts.put(name, ownAs(name, Stream.concat(Stream.of(copy), versionsOf(name).stream()).toList()));
         });
-        boolean hasCopies = !parts.isEmpty();
-        for (Node name : own.shared().byResource(own.of(version.getURI())).keySet()) {
-            if (versions.find(name) != null) {
-                parts.putIfAbsent(name, ownAsOriginal(name));
-            }
-        }
         if (!parts.isEmpty()) {
             byProvider.computeIfAbsent(version, this::viewOf).own().putAll(parts);
         }
         // In the common view, a much copied part would give the original IRI a row for each combination of its values.
         Versions.Provider provider = versions.find(version);
-        if (hasCopies && provider != null && provider.isStated()) {
+        if (!parts.isEmpty() && provider != null && provider.isStated()) {
             Node name = provider.name();
-            byProvider.put(name, new HostView(name, name, Map.of(name, ownAsOriginal(name))));
+            byProvider.put(name, new HostView(name, name, Map.of(name, new Own(synonyms.spellingsOf(name), List.of(), /* hasAxioms= */ false))));
         }
-    }
-
-    private Own ownAsOriginal(Node name) {
-        return new Own(synonyms.spellingsOf(name), List.of(), /* hasAxioms= */ false);
     }
 
     private HostView viewOf(HostView base, String provider, Disputes.Group group) {
@@ -144,23 +141,35 @@ final class HostViews {
                 .map(Versions.Provider::name)
                 .filter(name -> !name.equals(base.name()));
         group.stated().forEach((resource, statements) -> {
-            if (original.filter(resource::equals).isPresent()) {
-                return; // the link from a version leads to what all hosts say
-            }
-            Set<Triple> triples = new LinkedHashSet<>(common.computeIfAbsent(resource, this::commonTriples));
-            implied(statements).filter(graph::contains).forEach(triples::add);
+Own described = own.get(resource);
             // The subjects of a description stay, but the original IRI has the statements of all hosts.
-            List<Node> subjects = own.containsKey(resource)
-                    ? own.get(resource).subjects().stream()
+            List<Node> subjects = described == null
+                    ? resource.equals(base.name()) ? List.of() : versionsOf(resource)
+                    : described.subjects().stream()
                             .filter(subject -> OwnedIri.parse(subject.getURI()).isPresent())
-                            .toList()
-                    : List.of();
-            own.put(resource, new Own(subjects, List.copyOf(triples), /* hasAxioms= */ false));
+                            .toList();
+            // What rules conclude about the original IRI of a copied part may come from any copy.
+            boolean isCopy = described != null && group.hosts().isEmpty() && !resource.equals(base.name());
+            Set<Triple> triples = new LinkedHashSet<>(isCopy ? List.of() : common.computeIfAbsent(resource, this::commonTriples));
+            implied(statements).filter(graph::contains).forEach(triples::add);
+            if (original.filter(resource::equals).isPresent()) {
+                // They count for the version, whose link to the original IRI still leads to what all hosts say.
+                List<Triple> ofVersion = triples.stream()
+                        .map(triple -> Triple.create(base.name(), triple.getPredicate(), triple.getObject()))
+                        .toList();
+                own.put(base.name(), new Own(List.of(base.name()), ofVersion, /* hasAxioms= */ false));
+            } else {
+                own.put(resource, new Own(subjects, List.copyOf(triples), isCopy && described.hasAxioms()));
+            }
         });
-        String identity = provider + " " + group.hosts().condition() + " "
+        HostGroup hosts = group.hosts().orElse(null);
+        if (hosts == null) {
+            return new HostView(base.name(), base.result(), own);
+        }
+        String identity = provider + " " + hosts.condition() + " "
                 + group.stated().keySet().stream().map(Node::getURI).sorted().toList();
         Node result = Vocabulary.node(OwnedIri.ofGroup(provider, identity));
-        groups.put(result, new Selected(provider, group.hosts()));
+        groups.put(result, new Selected(provider, hosts));
         return new HostView(base.name(), result, own);
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal;
 
+import io.tagbahn.semantics.internal.description.Facts;
+import java.util.Optional;
 import io.tagbahn.model.Degree;
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.Diagnostics;
@@ -107,10 +109,20 @@ final class IndexSearch {
             }
         });
         if (!hasTags && !providers.iris().isEmpty()) {
-            diagnostics.add(Diagnostic.hint("no host offers any value of ?provider, such as "
-                    + DescriptionText.withOriginalNames("<" + providers.iris().get(0) + ">")));
+            String first = providers.iris().getFirst();
+            String shown = DescriptionText.withOriginalNames("<" + first + ">");
+            diagnostics.add(Diagnostic.hint(isDescribed(first)
+                    ? shown + " matches only if the statements of several versions or copies are combined, so none of its hosts does"
+                    : "no host offers any value of ?provider, such as " + shown));
         }
         return withReasonerHints(diagnostics);
+    }
+
+    private boolean isDescribed(String provider) {
+        return Concepts.iri(provider)
+                .map(name -> new TagPattern.Shape(Optional.empty(), Optional.of(Facts.SPECIALIZATION_OF), Optional.of(name)))
+                .filter(link -> hasMatch(MatchQuery.of(link)))
+                .isPresent();
     }
 
     private List<Scored> selectedBy(String provider) {

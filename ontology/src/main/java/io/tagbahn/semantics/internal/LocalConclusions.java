@@ -131,7 +131,7 @@ final class LocalConclusions {
     }
 
     private OwnStatements ownStatements() {
-        return new OwnStatements(sharedFacts, attribution.parts());
+        return new OwnStatements(sharedFacts, attribution.parts(), attribution.links());
     }
 
     private static Set<String> descriptionsToPin(

@@ -14,8 +14,9 @@ import org.apache.jena.graph.Node;
  * a description gets copies of them, under IRIs that it owns. Immutable.
  *
  * @param parts the statements of each description about its named parts
+ * @param links the statements of each description that lead to a named resource
  */
-record OwnStatements(SharedFacts shared, PersistentMap<String, List<String>> parts) {
+record OwnStatements(SharedFacts shared, PersistentMap<String, List<String>> parts, PersistentMap<String, List<String>> links) {
 
     List<String> of(String description) {
         return parts.getOrDefault(description, List.of());

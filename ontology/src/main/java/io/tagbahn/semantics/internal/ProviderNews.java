@@ -31,7 +31,7 @@ final class ProviderNews {
     private final Predicate<String> isRead;
     private final Set<Node> names = new HashSet<>();
 
-    /** What other hosts say about these does not count for the provider. */
+    /** A new statement about these may come from another copy, which says nothing about this provider. */
     private final Set<Node> ownParts = new HashSet<>();
 
     ProviderNews(FactGraph former, FactGraph present, String provider) {
@@ -41,8 +41,7 @@ final class ProviderNews {
         names.add(Vocabulary.node(provider));
         OwnedIri.parse(provider)
                 .filter(OwnedIri::isProvider)
-                .ifPresent(version -> ownParts.add(Vocabulary.node(version.originalProvider())));
-        names.addAll(ownParts);
+                .ifPresent(version -> names.add(Vocabulary.node(version.originalProvider())));
         OwnStatements own = former.ownStatements();
         own.of(provider).forEach(fact -> ownParts.add(own.shared().nameOf(fact)));
     }

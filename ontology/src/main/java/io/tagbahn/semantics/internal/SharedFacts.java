@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal;
 
+import io.tagbahn.semantics.internal.description.NamedParts;
 import io.tagbahn.semantics.internal.description.OwnedIri;
 import io.tagbahn.semantics.internal.view.Synonyms;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ final class SharedFacts {
 
     private final Synonyms synonyms;
     private final Predicate<String> readsPredicate;
+    private final List<String> shared;
     private final Map<Node, List<String>> read = new HashMap<>();
     private final Map<Node, List<String>> unread = new HashMap<>();
 
@@ -30,7 +32,7 @@ final class SharedFacts {
     SharedFacts(Collection<String> facts, Predicate<String> readsPredicate, Synonyms synonyms) {
         this.synonyms = synonyms;
         this.readsPredicate = readsPredicate;
-        List<String> shared = facts.stream()
+        this.shared = facts.stream()
                 .filter(fact -> OwnedIri.subjectOf(fact).isEmpty())
                 .distinct()
                 .toList();
@@ -42,11 +44,15 @@ final class SharedFacts {
             Node name = nameOf(fact);
             if (!isRead(fact) && read.containsKey(name)) {
                 List<String> others = unread.computeIfAbsent(name, first -> new ArrayList<>(2));
-                if (others.size() < UNREAD_MAX) {
+                if (others.size() < UNREAD_MAX || NamedParts.isType(fact)) {
                     others.add(fact);
                 }
             }
         }
+    }
+
+    List<String> all() {
+        return shared;
     }
 
     boolean isRead(String fact) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal;
 
+import io.tagbahn.semantics.internal.description.NamedParts;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Statement;
@@ -52,6 +53,27 @@ public final class StatedFacts {
         }
     }
 
+    /** The hosts that have some tags. */
+    private final class Author {
+        private final Collection<String> tags;
+        private final Set<String> providers;
+        private final Map<String, PartClaim> claims = new HashMap<>(0);
+
+        Author(Collection<String> tags) {
+            this.tags = tags;
+            this.providers = providersIn(tags.stream().filter(tag -> !tag.startsWith("<") || NamedParts.isType(tag)).toList())
+                    .map(StatedFacts.this::nameOf)
+                    .collect(Collectors.toSet());
+        }
+
+        PartClaim claimOn(String part) {
+            return claims.computeIfAbsent(part, _ -> PartClaim.of(part, tags, StatedFacts.this::nameOf));
+        }
+    }
+
+    /** The statement from which a fact follows. */
+    private record Source(Author author, Fact stated) {}
+
     /** Facts by predicate and subject. */
     private static final class Index {
         private final Map<String, Map<String, Set<Fact>>> facts = new HashMap<>();
@@ -76,9 +98,8 @@ public final class StatedFacts {
     private final Index ofHosts = new Index();
     private final Index ofOntologies = new Index();
 
-    /** The facts of hosts whose object is one version of a provider. They say nothing about its other versions. */
-    private final Index linksToVersions = new Index();
-
+    private final Map<Fact, List<Source>> sources = new HashMap<>();
+    private final Set<Collection<String>> added = new HashSet<>();
     private final Map<String, String> names = new HashMap<>();
     private final Map<String, List<String>> predicatesAbove = new HashMap<>();
     private final Map<String, List<String>> classesAbove = new HashMap<>();
@@ -97,17 +118,16 @@ public final class StatedFacts {
 
     // ------------------------------------------------------------ facts
 
+    /** Adds all tags of one host. */
     public void addTags(Collection<String> tags) {
         checkDeadline.run();
-        tags.stream().flatMap(tag -> Fact.of(tag).stream()).forEach(stated -> {
-            List<String> versioned = Stream.of(stated.subject(), stated.object())
-                    .filter(term ->
-                            term.startsWith("<") && OwnedIri.parse(iriOf(term)).isPresent())
-                    .map(this::nameOf)
-                    .toList();
-            conclusionsOf(stated)
-                    .forEach(fact -> (versioned.contains(fact.object()) ? linksToVersions : ofHosts).add(fact));
-        });
+        if (tags.stream().anyMatch(this::reads) && added.add(tags)) {
+            Author author = new Author(tags);
+            tags.stream().flatMap(tag -> Fact.of(tag).stream()).forEach(stated -> conclusionsOf(stated).forEach(fact -> {
+                ofHosts.add(fact);
+                sources.computeIfAbsent(fact, _ -> new ArrayList<>(1)).add(new Source(author, stated));
+            }));
+        }
     }
 
     /** @param facts from {@link #readFacts} */
@@ -242,13 +262,16 @@ public final class StatedFacts {
         return new View(tags);
     }
 
-    /** If a host states anything about a resource, then what only other hosts state about that resource does not count for it. */
+    /** Hides what a {@link DisputeSearch} does: the other versions of the provider in question, and the other copies of its named parts. */
     public final class View {
         private final Index own = new Index();
         private final Set<String> resources;
+        private final Author host;
+        private String judged = "";
         private int steps;
 
         private View(Collection<String> tags) {
+            host = new Author(tags);
             conclusionsOf(tags).forEach(own::add);
             resources = tags.stream()
                     .flatMap(tag -> Fact.of(tag).stream())
@@ -256,14 +279,24 @@ public final class StatedFacts {
                     .collect(Collectors.toSet());
         }
 
+        private boolean counts(Source source) {
+            String subject = nameOf(source.stated().subject());
+            if (source.author().providers.contains(judged)) {
+                return !resources.contains(subject)
+                        && OwnedIri.subjectOf(source.stated().object()).filter(OwnedIri::isProvider).isEmpty();
+            }
+            return !resources.contains(subject)
+                    || subject.equals(judged)
+                    || OwnedIri.subjectOf(source.stated().subject()).isPresent()
+                    || !host.claimOn(subject).isCopiedBy(source.author().claimOn(subject));
+        }
+
         private List<Fact> find(Optional<String> subject, String predicate, Optional<String> object) {
             checkDeadline.run();
             Function<Index, Stream<Fact>> matching = index -> index.find(subject, predicate)
                     .filter(fact -> object.map(fact.object()::equals).orElse(true));
-            List<Fact> ofOthers = Stream.concat(
-                            matching.apply(ofHosts),
-                            matching.apply(linksToVersions).filter(fact -> !resources.contains(fact.object())))
-                    .filter(fact -> !resources.contains(fact.subject()))
+            List<Fact> ofOthers = matching.apply(ofHosts)
+                    .filter(fact -> sources.getOrDefault(fact, List.of()).stream().anyMatch(this::counts))
                     .toList();
             used.addAll(ofOthers);
             return Stream.of(matching.apply(own), matching.apply(ofOntologies), ofOthers.stream())
@@ -284,7 +317,8 @@ public final class StatedFacts {
                     .toList();
             Set<Map<String, String>> found = new HashSet<>();
             steps = 0;
-            join(open, Map.of(ReportedPatterns.PROVIDER, nameOf(provider)), found);
+            judged = nameOf(provider);
+            join(open, Map.of(ReportedPatterns.PROVIDER, judged), found);
             return steps <= STEPS_MAX ? Optional.of(found) : Optional.empty();
         }
 
@@ -322,7 +356,8 @@ public final class StatedFacts {
          * reached from it or from one of the terms.
          */
         public Set<Fact> reachable(String provider, Set<String> terms) {
-            Optional<String> start = Optional.of(nameOf(provider));
+            judged = nameOf(provider);
+            Optional<String> start = Optional.of(judged);
             Set<String> named =
                     terms.stream().map(term -> nameOf("<" + term + ">")).collect(Collectors.toSet());
             List<String> predicates =

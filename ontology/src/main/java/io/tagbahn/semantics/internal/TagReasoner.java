@@ -127,31 +127,32 @@ public final class TagReasoner {
      * @throws InvalidArgument if a limit is exceeded or a rule fails
      */
     public Conclusions conclude(Collection<String> facts, MemoryBudget memory) {
-        return conclude(facts, PersistentMap.empty(), /* withGraph= */ false, memory);
+        return conclude(facts, PersistentMap.empty(), PersistentMap.empty(), /* withGraph= */ false, memory);
     }
 
     /** Like {@link #conclude}, but keeps the graph, for the selectors whose predicates are queried. */
     public Conclusions concludeWithGraph(Collection<String> facts, MemoryBudget memory) {
-        return conclude(facts, PersistentMap.empty(), /* withGraph= */ true, memory);
+        return conclude(facts, PersistentMap.empty(), PersistentMap.empty(), /* withGraph= */ true, memory);
     }
 
-    /** @param parts the statements of each description about its named parts */
+    /** Takes the parts and the links of {@link OwnStatements}. */
     Conclusions conclude(
             Collection<String> facts,
             PersistentMap<String, List<String>> parts,
+PersistentMap<String, List<String>> links,
             boolean withGraph,
             MemoryBudget memory) {
-        return conclude(facts, parts, withGraph ? Optional.of(CanonicalTerms::into) : Optional.empty(), memory);
+        return conclude(facts, parts, links, withGraph ? Optional.of(CanonicalTerms::into) : Optional.empty(), memory);
     }
 
     /** @param literals present if the graph is wanted; it may convert the triples on their way into the graph */
     Conclusions conclude(
             Collection<String> facts,
-            PersistentMap<String, List<String>> parts,
+            PersistentMap<String, List<String>> parts, PersistentMap<String, List<String>> links,
             Optional<UnaryOperator<Consumer<Triple>>> literals,
             MemoryBudget memory) {
         Optional<Graph> entailed = literals.map(_ -> GraphMemFactory.createDefaultGraphSameTerm());
-        OwnStatements own = new OwnStatements(sharedAmong(facts), parts);
+        OwnStatements own = new OwnStatements(sharedAmong(facts), parts, links);
         FactInput input = new FactInput(facts, this, own);
         ReasonerSetup.WholeRun run = run(
                 input,

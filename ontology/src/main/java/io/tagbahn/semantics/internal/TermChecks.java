@@ -143,7 +143,8 @@ final class TermChecks {
             diagnostics.add(
                     Diagnostic.hint(
                             "the query reads more than " + DisputeFinder.STATEMENTS_MAX
-                                    + " plain statements on which hosts can disagree, so some count for all hosts; register descriptions instead"));
+                                    + " statements whose hosts decide whether they count, so it may select a wrong version or compare with a drained provider;"
+ + " register descriptions instead of plain tags, and compare providers with ORDER BY"));
         }
         return new Findings(diagnostics, unknownTerms, inFacts);
     }

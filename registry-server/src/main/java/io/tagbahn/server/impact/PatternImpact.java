@@ -110,7 +110,9 @@ final class PatternImpact {
         StatedFacts stated = new StatedFacts(
                 key.side() == Side.BEFORE ? comparison.before() : comparison.after(), terms, comparison::checkDeadline);
         stated.addOntologyFacts(definitions.facts(key.side()));
-        stated.addTags(comparison.replay().entries(key.namespace()));
+        comparison.replay().groups().stream()
+.filter(group -> group.namespace().equals(key.namespace()))
+.forEach(group -> stated.addTags(group.tags()));
         return stated;
     }
 }

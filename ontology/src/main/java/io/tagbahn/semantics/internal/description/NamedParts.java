@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 public final class NamedParts {
 
     private static final String TYPE = " " + Statement.RDF_TYPE.ntriples() + " ";
+    private static final String HIDDEN_TYPE = Facts.TYPE.ntriples();
+    private static final String VERSION_OF = Facts.SPECIALIZATION_OF.ntriples();
 
     /** The most resources among which {@link #ownAmong} tries every choice. */
     private static final int SUBJECTS_MAX = 4;
@@ -47,6 +49,15 @@ public final class NamedParts {
     /** Returns whether a statement is a tag {@code S a C}. */
     public static boolean isType(String fact) {
         return fact.startsWith(TYPE, fact.indexOf('>') + 1);
+    }
+
+    /** Returns whether a statement leads to a named resource, other than a class or the original IRI of its provider. */
+    public static boolean isLink(String fact) {
+        int predicate = fact.indexOf('>') + "> ".length();
+        return !isType(fact)
+                && !fact.startsWith(HIDDEN_TYPE, predicate)
+                && !fact.startsWith(VERSION_OF, predicate)
+                && objectOf(fact).filter(object -> OwnedIri.parse(object).isEmpty()).isPresent();
     }
 
     /** Returns the object of a statement, if it is an IRI. */

@@ -36,6 +36,9 @@ public final class Attribution {
     /** The descriptions that have named parts. */
     private PersistentMap<String, List<String>> parts = PersistentMap.empty();
 
+    /** The statements of each description that lead to a named resource. */
+    private PersistentMap<String, List<String>> links = PersistentMap.empty();
+
     /** The descriptions that their digests have not confirmed yet. */
     private Set<String> open = new HashSet<>();
 
@@ -59,11 +62,25 @@ public final class Attribution {
         } else {
             open.remove(description);
         }
-        if (parts.containsKey(description)) {
-            PersistentMap.Editor<String, List<String>> editor = parts.edit();
-            editor.remove(description);
-            parts = editor.build();
+        parts = with(parts, description, List.of());
+        links = with(
+                links,
+                description,
+                facts.of(description).stream().filter(NamedParts::isLink).toList());
+    }
+
+    private static PersistentMap<String, List<String>> with(
+            PersistentMap<String, List<String>> all, String description, List<String> statements) {
+        if (statements.isEmpty() && !all.containsKey(description)) {
+            return all;
         }
+        PersistentMap.Editor<String, List<String>> editor = all.edit();
+        if (statements.isEmpty()) {
+            editor.remove(description);
+        } else {
+            editor.put(description, statements);
+        }
+        return editor.build();
     }
 
     public void sharedChanged() {
@@ -138,9 +155,7 @@ public final class Attribution {
     private void put(String description, List<String> statements) {
         boolean hasChanged = !Set.copyOf(statements).equals(Set.copyOf(parts.getOrDefault(description, List.of())));
         if (hasChanged) {
-            PersistentMap.Editor<String, List<String>> editor = parts.edit();
-            editor.put(description, statements);
-            parts = editor.build();
+            parts = with(parts, description, statements);
         }
         if (withheld.remove(description) || hasChanged) {
             listener.accept(description);
@@ -169,5 +184,9 @@ public final class Attribution {
     /** Returns the statements about named parts, by description. */
     public PersistentMap<String, List<String>> parts() {
         return parts;
+    }
+
+    public PersistentMap<String, List<String>> links() {
+        return links;
     }
 }

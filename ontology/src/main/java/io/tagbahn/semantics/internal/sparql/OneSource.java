@@ -3,6 +3,10 @@ package io.tagbahn.semantics.internal.sparql;
 
 import static io.tagbahn.semantics.internal.sparql.ProviderQuery.PROVIDER;
 
+import java.util.stream.Collectors;
+import java.util.function.UnaryOperator;
+import java.util.function.Function;
+import java.util.Comparator;
 import io.tagbahn.semantics.internal.view.ViewGraph;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -35,49 +39,57 @@ import org.apache.jena.sparql.path.P_Seq;
 import org.apache.jena.sparql.path.Path;
 
 /**
- * The condition that the patterns about one subject {@linkplain ViewGraph#holdTogether hold together}. Without it, a query that compares
- * providers would join the fee of a rival's old version with the speed of its new one, and every real provider would lose to that.
+ * The condition that the patterns about a rival and its parts {@linkplain ViewGraph#holdTogether hold together}. Without it, a query that
+ * compares providers would join the fee of a rival's old version with the speed of its new one, or would see the judged provider's copy
+ * of an offer in place of the rival's.
  *
- * <p>What the judged provider itself refers to has the facts of all hosts together, and is exempt.
- *
- * <p>Its arguments are {@code ?provider} if the block connects that to the subject, the subject, and the predicate and the object of each
- * pattern.
+ * <p>Its arguments are the three terms of each pattern. The first is the subject from which the others are reached.
  */
 final class OneSource extends ExprFunctionN {
 
-    private static final Node NO_PROVIDER = NodeValue.FALSE.asNode();
-
     private final ViewGraph view;
+    private final boolean mayBePart;
 
-    private OneSource(ExprList arguments, ViewGraph view) {
+    private OneSource(ExprList arguments, ViewGraph view, boolean mayBePart) {
         super("oneSource", arguments);
         this.view = view;
+        this.mayBePart = mayBePart;
     }
 
-    /** Adds the condition to each block of patterns. */
-    static Op require(Op operation, ViewGraph view) {
-        return Transformer.transform(new Blocks(view), operation);
+    /**
+     * Adds the conditions to each block of patterns.
+     *
+     * @param hasCopies whether some views have named parts of their own
+     */
+    static Op require(Op operation, ViewGraph view, boolean hasCopies) {
+        return Transformer.transform(new Blocks(view, new RivalPatterns(operation), hasCopies), operation);
     }
 
     private static final class Blocks extends TransformCopy {
 
         private final ViewGraph view;
+        private final RivalPatterns rivals;
+        private final boolean hasCopies;
         private int pathVariables;
 
-        Blocks(ViewGraph view) {
+        Blocks(ViewGraph view, RivalPatterns rivals, boolean hasCopies) {
             this.view = view;
+            this.rivals = rivals;
+            this.hasCopies = hasCopies;
         }
 
         @Override
         public Op transform(OpBGP block) {
-            return withConditions(block, List.of(block));
+            return withConditions(block, List.of(block), List::getFirst);
         }
 
         @Override
         public Op transform(OpPath path) {
             TriplePath whole = path.getTriplePath();
             BasicPattern steps = new BasicPattern();
-            return spellOut(whole.getSubject(), whole.getPath(), whole.getObject(), steps) ? new OpBGP(steps) : path;
+            return spellOut(whole.getSubject(), whole.getPath(), whole.getObject(), steps)
+                    ? withConditions(path, List.of(new OpBGP(steps)), List::getFirst)
+                    : path;
         }
 
         private boolean spellOut(Node from, Path path, Node to, BasicPattern steps) {
@@ -97,62 +109,62 @@ final class OneSource extends ExprFunctionN {
             List<Op> patterns = parts.stream()
                     .map(part -> part instanceof OpFilter filter ? filter.getSubOp() : part)
                     .toList();
-            return withConditions(block.copy(patterns), patterns);
+            return withConditions(block, patterns, block::copy);
         }
 
-        private Op withConditions(Op block, List<Op> parts) {
-            List<Triple> patterns = parts.stream()
-                    .flatMap(part -> part instanceof OpBGP some ? some.getPattern().getList().stream() : Stream.empty())
-                    .toList();
-            Set<Node> connected = connectedToProvider(patterns);
-            Map<Node, List<Node>> bySubject = new LinkedHashMap<>();
-            for (Triple pattern : patterns) {
-                bySubject
-                        .computeIfAbsent(
-                                pattern.getSubject(),
-                                subject -> new ArrayList<>(
-                                        List.of(connected.contains(subject) ? PROVIDER : NO_PROVIDER, subject)))
-                        .addAll(List.of(pattern.getPredicate(), pattern.getObject()));
-            }
+        private Op withConditions(Op block, List<Op> parts, Function<List<Op>, Op> join) {
+            List<Triple> patterns = parts.stream().flatMap(Blocks::patternsOf).toList();
+            Set<Node> own = RivalPatterns.connected(rivals.ownIn(block), patterns);
+            Set<Node> reached = patterns.stream()
+                    .map(Triple::getObject)
+                    .filter(term -> term.isVariable() && !own.contains(term))
+                    .collect(Collectors.toSet());
+            // The judged provider needs no condition, and what it only refers to has the facts of all hosts together.
+            Set<Node> exempt = RivalPatterns.connected(own.isEmpty() ? Set.of() : Set.of(PROVIDER), patterns);
             ExprList conditions = new ExprList();
-            bySubject.values().stream()
-                    .filter(terms -> terms.size() > 4)
-                    .map(terms ->
-                            new ExprList(terms.stream().map(ExprLib::nodeToExpr).toList()))
-                    .forEach(arguments -> conditions.add(new OneSource(arguments, view)));
-            return OpFilter.filterBy(conditions, block);
+            for (Node subject : patterns.stream().map(Triple::getSubject).distinct().toList()) {
+                Set<Node> subjects = RivalPatterns.connected(
+                        Set.of(subject),
+                        patterns.stream().filter(pattern -> reached.contains(pattern.getObject()) && !pattern.getObject().equals(PROVIDER)).toList());
+                List<Expr> terms = patterns.stream()
+                        .filter(pattern -> subjects.contains(pattern.getSubject()))
+                        .sorted(Comparator.comparing(pattern -> !pattern.getSubject().equals(subject)))
+                        .flatMap(pattern -> Stream.of(pattern.getSubject(), pattern.getPredicate(), pattern.getObject()))
+                        .map(ExprLib::nodeToExpr)
+                        .toList();
+                if (terms.size() > 3 && !exempt.contains(subject)) {
+                    conditions.add(new OneSource(new ExprList(terms), view, !reached.contains(subject)));
+                }
+            }
+            UnaryOperator<Triple> open = pattern -> hasCopies && reached.contains(pattern.getSubject()) && pattern.getPredicate().isURI()
+                    ? Triple.create(pattern.getSubject(), ViewGraph.inAnyCopy(pattern.getPredicate()), pattern.getObject())
+                    : pattern;
+            return OpFilter.filterBy(
+                    conditions,
+                    join.apply(parts.stream()
+                            .map(part -> part instanceof OpBGP
+                                    ? new OpBGP(BasicPattern.wrap(patternsOf(part).map(open).toList()))
+                                    : part)
+                            .toList()));
         }
 
-        private static Set<Node> connectedToProvider(List<Triple> patterns) {
-            Set<Node> connected = new HashSet<>(Set.of(PROVIDER));
-            int known;
-            do {
-                known = connected.size();
-                for (Triple pattern : patterns) {
-                    if (connected.contains(pattern.getSubject())) {
-                        connected.add(pattern.getObject());
-                    } else if (pattern.getObject().equals(PROVIDER)) {
-                        connected.add(pattern.getSubject());
-                    }
-                }
-            } while (connected.size() > known);
-            return connected;
+        private static Stream<Triple> patternsOf(Op part) {
+            return part instanceof OpBGP block
+                    ? block.getPattern().getList().stream()
+                            .map(pattern -> Triple.create(pattern.getSubject(), ViewGraph.written(pattern.getPredicate()), pattern.getObject()))
+                    : Stream.empty();
         }
     }
 
     @Override
     protected NodeValue evalSpecial(Binding row, FunctionEnv environment) {
-        Node provider = term(0, row);
-        Node subject = term(1, row);
-        boolean isExempt = !provider.equals(NO_PROVIDER) && view.judges(provider);
-        return NodeValue.booleanReturn(isExempt
-                || view.holdTogether(subject, () -> {
-                    List<Triple> matches = new ArrayList<>();
-                    for (int i = 2; i < numArgs(); i += 2) {
-                        matches.add(Triple.create(subject, term(i, row), term(i + 1, row)));
-                    }
-                    return matches;
-                }));
+        return NodeValue.booleanReturn(view.holdTogether(term(0, row), mayBePart, () -> {
+            List<Triple> matches = new ArrayList<>();
+            for (int i = 0; i < numArgs(); i += 3) {
+                matches.add(Triple.create(term(i, row), term(i + 1, row), term(i + 2, row)));
+            }
+            return matches;
+        }));
     }
 
     private Node term(int position, Binding row) {
@@ -167,6 +179,6 @@ final class OneSource extends ExprFunctionN {
 
     @Override
     public Expr copy(ExprList arguments) {
-        return new OneSource(arguments, view);
+        return new OneSource(arguments, view, mayBePart);
     }
 }

@@ -27,14 +27,11 @@ final class PatternParameters {
     /** How often each occurs. */
     private final Map<String, Integer> occurrences = new TreeMap<>();
 
-    private final Set<Node> subjects;
-
     /** @param rows the query without its solution modifiers */
     PatternParameters(Op rows, QueryTerms terms) {
         countRequired(rows);
         occurrences.entrySet().removeIf(variable -> !terms.occursOnly(variable.getKey(), variable.getValue()));
         occurrences.remove(ProviderQuery.PROVIDER.getName());
-        this.subjects = terms.steps.stream().map(Triple::getSubject).collect(Collectors.toSet());
     }
 
     private void countRequired(Op rows) {
@@ -62,17 +59,7 @@ final class PatternParameters {
     }
 
     /** Returns those by which rows can be indexed for these values. */
-    List<String> among(Binding values, boolean mergesSources) {
-        if (mergesSources && hasFixedSubject(values)) {
-            return List.of();
-        }
-        return occurrences.keySet().stream()
-                .filter(name -> values.contains(name))
-                .toList();
-    }
-
-    /** {@link OneSource} groups the patterns by subject, so it matters to it whether a value equals a subject. */
-    private boolean hasFixedSubject(Binding values) {
-        return subjects.stream().anyMatch(subject -> !subject.isVariable() || values.contains(subject.getName()));
+List<String> among(Binding values) {
+ return occurrences.keySet().stream().filter(name -> values.contains(name)).toList();
     }
 }

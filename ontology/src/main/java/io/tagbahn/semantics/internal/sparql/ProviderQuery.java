@@ -78,6 +78,7 @@ public final class ProviderQuery {
     private final RowOrder order;
     private final Comparisons comparisons;
     private final PatternParameters patternParameters;
+    private final Set<Triple> compared;
 
     /** The last result of {@link #among} that was not this query, with its probes. */
     private volatile Map.@Nullable Entry<Set<Negations.Probe>, ProviderQuery> doubting;
@@ -133,6 +134,7 @@ public final class ProviderQuery {
         Set<String> parameters = new HashSet<>(terms.read);
         parameters.removeIf(this::isSetByQuery);
         this.comparisons = Comparisons.of(order.rows, parameters);
+        this.compared = new RivalPatterns(unsorted).compared();
         this.patternParameters = new PatternParameters(unsorted, terms);
         this.algebra = query.hasOrderBy() ? comparisons.whole : replace(rows, unsorted, comparisons.whole);
     }
@@ -237,6 +239,11 @@ public final class ProviderQuery {
     /** Returns the triple patterns, and the steps of the paths. */
     public List<Triple> patterns() {
         return Collections.unmodifiableList(terms.steps);
+    }
+
+    /** Returns the properties and classes by which the query compares providers with their rivals, as patterns. */
+    public Set<Triple> compared() {
+        return compared;
     }
 
     /** Returns whether an IRI is generated, or is the link from such an IRI to the original one. */
@@ -356,8 +363,8 @@ public final class ProviderQuery {
     }
 
     /** Returns the bound variables of patterns by which {@link #store} can index its result, which then serves all of their values. */
-    public List<String> indexableParameters(Binding values, Views views) {
-        return patternParameters.among(values, views.mergesSources());
+    public List<String> indexableParameters(Binding values) {
+        return patternParameters.among(values);
     }
 
     /**

@@ -3,6 +3,18 @@ package io.tagbahn.semantics.internal.sparql;
 
 import static io.tagbahn.semantics.internal.sparql.ProviderQuery.PROVIDER;
 
+import org.apache.jena.sparql.algebra.op.OpTable;
+import org.apache.jena.sparql.algebra.op.OpProject;
+import org.apache.jena.sparql.algebra.op.OpGroup;
+import org.apache.jena.sparql.algebra.op.OpFilter;
+import org.apache.jena.sparql.algebra.op.OpExtend;
+import org.apache.jena.sparql.algebra.op.Op1;
+import org.apache.jena.sparql.algebra.Transformer;
+import org.apache.jena.sparql.algebra.TransformCopy;
+import org.apache.jena.sparql.algebra.TableFactory;
+import org.apache.jena.sparql.algebra.Table;
+import org.apache.jena.graph.Triple;
+import java.util.function.Predicate;
 import io.tagbahn.semantics.internal.local.TripleCounts;
 import io.tagbahn.semantics.internal.view.HostView;
 import io.tagbahn.semantics.internal.view.ViewGraph;
@@ -35,9 +47,14 @@ public final class QueriedGraph {
     private final TripleCounts counts;
     private final Views views;
     private final boolean renamesTerms;
+    private final Predicate<Triple> isDrained;
 
-    /** @param renamesTerms whether {@link Views#termFor} may change a term of the query */
-    public QueriedGraph(Graph graph, TripleCounts counts, Views views, boolean renamesTerms) {
+    /**
+     * @param renamesTerms whether {@link Views#termFor} may change a term of the query
+     * @param isDrained tests for the triples that the query compares, and of which no host can take calls
+     */
+    public QueriedGraph(Graph graph, TripleCounts counts, Views views, boolean renamesTerms, Predicate<Triple> isDrained) {
+ this.isDrained = isDrained;
         this.graph = graph;
         this.counts = counts;
         this.views = views;
@@ -61,9 +78,10 @@ public final class QueriedGraph {
 
     private void run(
             Op operation, Set<Node> linksToProviders, Binding values, Budget budget, BiConsumer<Node, Binding> action) {
-        ViewGraph view = new ViewGraph(graph, views, linksToProviders, budget::step);
-        Op substituted = Substitutions.bind(operation, values);
-        Op bound = views.mergesSources() ? OneSource.require(substituted, view) : substituted;
+        ViewGraph view = new ViewGraph(graph, views, linksToProviders, isDrained, budget::step);
+        Op bound = views.hostViews().isEmpty()
+                ? Substitutions.bind(operation, values)
+                : withTotals(Substitutions.bind(OneSource.require(operation, view, views.hasParts()), values), values, view, budget);
         Optional<Node> fixed = Optional.ofNullable(values.get(PROVIDER));
         if (fixed.map(name -> !views.commonProvidersOf(name).isEmpty()).orElse(true)) {
             Op common = views.hostViews().isEmpty() ? bound : JudgedRows.inCommonView(bound);
@@ -86,6 +104,37 @@ public final class QueriedGraph {
                 });
             }
         }
+    }
+
+    /** Replaces each subquery that aggregates all providers with its result in the common view, so that it runs once and not in each view. */
+    private Op withTotals(Op operation, Binding values, ViewGraph common, Budget budget) {
+        TransformCopy totals = new TransformCopy() {
+            @Override
+            public Op transform(OpProject written, Op rows) {
+                Op subquery = super.transform(written, rows);
+                if (written.getVars().contains(PROVIDER) || !isTotal(rows, values)) {
+                    return subquery;
+                }
+                Table table = TableFactory.create(written.getVars());
+                new Plan(subquery, common, Long.MAX_VALUE, budget)
+                        .run(row -> table.addBinding(Binding.builder().addAll(row).build()));
+                return OpTable.create(table);
+            }
+        };
+        return Transformer.transform(totals, operation);
+    }
+
+    /** A group for each value, or a pattern that names a provider or a part, could give a provider the values of its other versions. */
+    private boolean isTotal(Op rows, Binding values) {
+        if (rows instanceof OpExtend || rows instanceof OpFilter) {
+            return isTotal(((Op1) rows).getSubOp(), values);
+        }
+        return rows instanceof OpGroup group
+                && group.getGroupVars().getVars().stream().allMatch(values::contains)
+                && new QueryTerms(group).steps.stream()
+                        .allMatch(step -> views.withPart(step.getSubject()).isEmpty()
+                                && views.ofProvider(step.getSubject()).isEmpty()
+                                && views.ofProvider(step.getObject()).isEmpty());
     }
 
     /** An optimized operation, which can run in one view after another. */
@@ -123,7 +172,8 @@ public final class QueriedGraph {
         }
 
         @Override
-        public long triples(Node predicate, Node object) {
+        public long triples(Node marked, Node object) {
+ Node predicate = ViewGraph.written(marked);
             if (predicate.equals(ViewGraph.JUDGED)) {
                 return judged;
             }
@@ -140,7 +190,8 @@ public final class QueriedGraph {
         }
 
         @Override
-        public long objects(Node predicate) {
+        public long objects(Node marked) {
+ Node predicate = ViewGraph.written(marked);
             long objects = 0;
             for (Node property : views.synonyms().spellingsOf(predicate)) {
                 objects += counts.objects(property);

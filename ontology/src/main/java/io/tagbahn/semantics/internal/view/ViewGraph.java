@@ -34,6 +34,9 @@ public final class ViewGraph extends GraphBase implements GraphView {
     /** The pattern {@code ?provider JUDGED JUDGED} matches the providers that the view judges. The common view can only test them. */
     public static final Node JUDGED = NodeFactory.createURI("urn:tagbahn:reasoning:judged");
 
+    /** A predicate with this prefix also matches the other copies of the named parts. */
+    private static final String IN_ANY_COPY = "urn:tagbahn:reasoning:copies:";
+
     private static final Node VERSION_OF = NodeFactory.createURI(Facts.SPECIALIZATION_OF.value());
     private static final Node DEPRECATED = OWL2.deprecated.asNode();
     private static final List<Node> ANY = List.of(Node.ANY);
@@ -42,18 +45,20 @@ public final class ViewGraph extends GraphBase implements GraphView {
     private final Views views;
     private final Synonyms synonyms;
     private final Set<Node> linksToVersions;
+    private final Predicate<Triple> isDrained;
     private final Runnable meter;
     private @Nullable HostView view;
-    private Map<Node, HostView.Own> own = Map.of();
 
     /**
      * Starts with the common view.
      *
      * @param linksToProviders the predicates whose object is {@code ?provider}. If the views keep generated IRIs, a statement with one
      *     of them leads to a provider's versions as well as to its original IRI.
+     * @param isDrained tests for the stored triples that no view shows, because their hosts are no rivals
      * @param meter runs for each search, triple and followed edge, because a query can read for a long time without producing a row
      */
-    public ViewGraph(Graph stored, Views views, Set<Node> linksToProviders, Runnable meter) {
+    public ViewGraph(Graph stored, Views views, Set<Node> linksToProviders, Predicate<Triple> isDrained, Runnable meter) {
+ this.isDrained = isDrained;
         this.stored = TransitiveGraph.metered(stored, meter);
         this.views = views;
         this.synonyms = views.synonyms();
@@ -69,7 +74,20 @@ public final class ViewGraph extends GraphBase implements GraphView {
     /** Changes the view. No search may be open. */
     public void show(HostView next) {
         view = next;
-        own = next.own();
+    }
+
+    /** Returns a predicate that matches what any host says about a named part, and leaves the choice to {@link #holdTogether}. */
+    public static Node inAnyCopy(Node predicate) {
+        return NodeFactory.createURI(IN_ANY_COPY + predicate.getURI());
+    }
+
+    /** Undoes {@link #inAnyCopy}. */
+    public static Node written(Node predicate) {
+        return isInAnyCopy(predicate) ? NodeFactory.createURI(predicate.getURI().substring(IN_ANY_COPY.length())) : predicate;
+    }
+
+    private static boolean isInAnyCopy(Node predicate) {
+        return predicate.isURI() && predicate.getURI().startsWith(IN_ANY_COPY);
     }
 
     @Override
@@ -79,24 +97,37 @@ public final class ViewGraph extends GraphBase implements GraphView {
 
     @Override
     public Graph over(Graph base) {
-        return new ViewGraph(base, views, linksToVersions, meter);
+        return new ViewGraph(base, views, linksToVersions, isDrained, meter);
     }
 
     @Override
     protected ExtendedIterator<Triple> graphBaseFind(Triple pattern) {
-        meter.run();
-        if (JUDGED.equals(pattern.getPredicate())) {
+        Node predicate = pattern.getPredicate();
+        if (JUDGED.equals(predicate)) {
+            meter.run();
             return judged(pattern.getSubject());
         }
+        Map<Node, HostView.Own> own = view == null ? Map.of() : view.own();
+        if (!isInAnyCopy(predicate)) {
+            return findIn(own, pattern);
+        }
+        return findIn(
+                        view != null && own.containsKey(view.name()) ? Map.of(view.name(), own.get(view.name())) : Map.of(),
+                        Triple.create(pattern.getSubject(), written(predicate), pattern.getObject()))
+                .mapWith(triple -> Triple.create(triple.getSubject(), predicate, triple.getObject()));
+    }
+
+    private ExtendedIterator<Triple> findIn(Map<Node, HostView.Own> own, Triple pattern) {
+        meter.run();
         Node subject = synonyms.nameOf(pattern.getSubject());
         Node predicate = synonyms.nameOf(pattern.getPredicate());
         Node object = synonyms.nameOf(pattern.getObject());
         if (!linksToVersions.contains(predicate)) {
-            return stated(subject, predicate, object);
+            return stated(own, subject, predicate, object);
         }
         Iterator<Triple> toOriginals = object.isConcrete()
-                ? Iter.flatMap(views.originalOf(object).stream().iterator(), name -> stated(subject, predicate, name))
-                : stated(subject, predicate, object);
+                ? Iter.flatMap(views.originalOf(object).stream().iterator(), name -> stated(own, subject, predicate, name))
+                : stated(own, subject, predicate, object);
         Iterator<Triple> toVersions = Iter.flatMap(
                 toOriginals,
                 triple -> views.keptVersionsOf(triple.getObject()).stream()
@@ -104,77 +135,65 @@ public final class ViewGraph extends GraphBase implements GraphView {
                         .map(version -> Triple.create(triple.getSubject(), predicate, version))
                         .iterator());
         return WrappedIterator.create(
-                Iter.distinct(stated(subject, predicate, object).andThen(toVersions)));
+                Iter.distinct(stated(own, subject, predicate, object).andThen(toVersions)));
     }
 
-    private ExtendedIterator<Triple> stated(Node subject, Node predicate, Node object) {
+    private ExtendedIterator<Triple> stated(Map<Node, HostView.Own> own, Node subject, Node predicate, Node object) {
         Map<Node, List<Node>> inverses = synonyms.inverses();
         if (inverses.isEmpty() || (predicate.isConcrete() && !inverses.containsKey(predicate))) {
-            return new Search(subject, predicate, object);
+            return new Search(own, subject, predicate, object);
         }
         Iterator<Node> exchangeable =
                 predicate.isConcrete() ? Iter.of(predicate) : inverses.keySet().iterator();
-        Iterator<Triple> exchanged = Iter.flatMap(exchangeable, name -> exchanged(subject, name, object));
-        return new Search(subject, predicate, object).andThen(Iter.distinct(exchanged));
+        Iterator<Triple> exchanged = Iter.flatMap(exchangeable, name -> exchanged(own, subject, name, object));
+        return new Search(own, subject, predicate, object).andThen(Iter.distinct(exchanged));
     }
 
     /** Returns the matches that only the statements of inverse properties yield. */
-    private Iterator<Triple> exchanged(Node subject, Node predicate, Node object) {
+    private Iterator<Triple> exchanged(Map<Node, HostView.Own> own, Node subject, Node predicate, Node object) {
         return Iter.iter(synonyms.inverses().getOrDefault(predicate, List.of()).iterator())
-                .flatMap(inverse -> new Search(/* subject= */ object, inverse, /* object= */ subject))
+                .flatMap(inverse -> new Search(own, /* subject= */ object, inverse, /* object= */ subject))
                 .map(triple -> Triple.create(triple.getObject(), predicate, triple.getSubject()))
                 .filter(triple -> !triple.getSubject().isLiteral()
-                        && !new Search(triple.getSubject(), predicate, triple.getObject()).hasNext());
-    }
-
-    public boolean judges(Node provider) {
-        return view == null
-                ? !views.commonProvidersOf(provider).isEmpty()
-                : !provider.isConcrete() || provider.equals(view.name());
+                        && !new Search(own, triple.getSubject(), predicate, triple.getObject()).hasNext());
     }
 
     private ExtendedIterator<Triple> judged(Node provider) {
         HostView present = view;
-        return judges(provider)
+        boolean isJudged = present == null
+                ? !views.commonProvidersOf(provider).isEmpty()
+                : !provider.isConcrete() || provider.equals(present.name());
+        return isJudged
                 ? WrappedIterator.create(
                         Iter.of(Triple.create(present == null ? provider : present.name(), JUDGED, JUDGED)))
                 : NiceIterator.emptyIterator();
     }
 
     /**
-     * Returns whether some matches with one subject hold together. They do not if the view has merged them from versions or copies that
-     * each contradict one of them.
+     * Returns whether some matches that start at one subject hold together. Those of a provider must hold in one of its own views, and
+     * those of a named part in one of its copies.
+     *
+     * @param mayBePart false if the matches of another subject include these
      */
-    public boolean holdTogether(Node subject, Supplier<List<Triple>> matches) {
-        List<Node> sources = own.containsKey(subject) ? List.of() : views.sourcesOf(subject);
-        if (sources.size() < 2) {
-            return true;
+    public boolean holdTogether(Node subject, boolean mayBePart, Supplier<List<Triple>> matches) {
+        List<HostView> sources = views.ofProvider(subject);
+        boolean isProvider = !sources.isEmpty();
+        if (view != null && (isProvider ? subject.equals(view.name()) : mayBePart && view.own().containsKey(subject))) {
+            return holdIn(List.of(view), matches.get());
+        } else if (isProvider) {
+            return holdIn(sources, matches.get());
         }
-        List<Triple> theirs = matches.get().stream()
-                .filter(match -> sources.stream()
-                        .anyMatch(source -> valuesOf(source, match).anyMatch(isObjectOf(match))))
-                .toList();
+        List<HostView> copies = views.withPart(subject);
+        // A statement that no copy shows comes from a host that is no provider of the query.
+        return !mayBePart
+                || copies.size() < 2
+                || holdIn(copies, matches.get().stream().filter(match -> holdIn(copies, List.of(match))).toList());
+    }
+
+    private boolean holdIn(List<HostView> sources, List<Triple> matches) {
         return sources.stream()
-                .anyMatch(source -> theirs.stream()
-                        .allMatch(match -> valuesOf(source, match).anyMatch(isObjectOf(match))
-                                || valuesOf(source, match).findAny().isEmpty()));
-    }
-
-    private Stream<Node> valuesOf(Node source, Triple match) {
-        meter.run();
-        return synonyms.spellingsOf(match.getPredicate()).stream()
-                .flatMap(predicate -> stored.stream(source, predicate, Node.ANY))
-                .map(triple -> views.nameOf(triple.getObject()));
-    }
-
-    private Predicate<Node> isObjectOf(Triple match) {
-        return synonyms.nameOf(match.getObject())::equals;
-    }
-
-    /** Returns whether a term is a version that the view hides. */
-    private boolean isOtherVersion(Node term, Node name) {
-        HostView.Own described = own.get(name);
-        return described != null && !described.subjects().contains(term) && views.isVersion(term);
+                .anyMatch(source -> matches.stream()
+.allMatch(match -> findIn(source.own(), match).hasNext()));
     }
 
     /** Returns whether a triple about an original IRI counts although the hosts have statements of their own about it. */
@@ -188,6 +207,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
     /** Finds the matches of one pattern. Only the triples that several stored ones can yield are remembered, to skip duplicates. */
     private final class Search extends NiceIterator<Triple> {
 
+        private final Map<Node, HostView.Own> own;
         private final Node subject;
         private final Node predicate;
         private final Node object;
@@ -201,7 +221,8 @@ public final class ViewGraph extends GraphBase implements GraphView {
         private @Nullable Set<Triple> seen;
         private @Nullable Triple next;
 
-        Search(Node subject, Node predicate, Node object) {
+        Search(Map<Node, HostView.Own> own, Node subject, Node predicate, Node object) {
+ this.own = own;
             this.subject = subject;
             this.predicate = predicate;
             this.object = object;
@@ -278,7 +299,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
             boolean isLinkToOriginal =
                     from.equals(to) && link.equals(VERSION_OF) && views.isVersion(triple.getSubject());
             if (isLinkToOriginal
-                    || isOtherVersion(triple.getObject(), to)
+                    || views.isTwin(triple.getSubject()) || views.isTwin(triple.getObject()) || isDrained.test(triple) || isOtherVersion(triple.getObject(), to)
                     || (!areCandidatesOwn && !counts(triple, from, link))) {
                 return null;
             }
@@ -293,6 +314,12 @@ public final class ViewGraph extends GraphBase implements GraphView {
                 return seen.add(named) ? named : null;
             }
             return named;
+        }
+
+        /** Returns whether a term is a version that the view hides. */
+        private boolean isOtherVersion(Node term, Node name) {
+            HostView.Own described = own.get(name);
+            return described != null && !described.subjects().contains(term) && views.isVersion(term);
         }
 
         private boolean counts(Triple triple, Node name, Node link) {

@@ -24,20 +24,25 @@ public final class Views {
     private final List<HostView> hostViews;
     private final Set<Node> judgedApart;
     private final Map<Node, Node> namesOfCopies;
+    private final Set<Node> twins;
     private final Map<Node, List<Node>> copiesByName = new HashMap<>();
+    private final Map<Node, List<HostView>> byProvider = new HashMap<>();
+    private final Map<Node, List<HostView>> byPart = new HashMap<>();
 
     /**
      * @param versions those that are shown under their original IRI
      * @param kept those that are shown under their generated IRI, if the query asks about versions
      * @param judgedApart the providers and versions that have host views, under their IRIs in the reasoner's graph
      * @param namesOfCopies the name of each description's copy of a named part
+     * @param twins the versions that no view shows, because an equal one stands for them
      */
     public Views(
             Versions versions,
             Optional<Versions> kept,
             List<HostView> hostViews,
             Set<Node> judgedApart,
-            Map<Node, Node> namesOfCopies) {
+            Map<Node, Node> namesOfCopies, Set<Node> twins) {
+ this.twins = twins;
         this.versions = versions;
         this.kept = kept;
         this.hostViews = hostViews;
@@ -45,6 +50,12 @@ public final class Views {
         this.namesOfCopies = namesOfCopies;
         namesOfCopies.forEach((copy, name) ->
                 copiesByName.computeIfAbsent(name, first -> new ArrayList<>()).add(copy));
+        for (HostView view : hostViews) {
+            byProvider.computeIfAbsent(view.name(), _ -> new ArrayList<>(2)).add(view);
+            view.own().keySet().stream()
+                    .filter(resource -> !resource.equals(view.name()))
+                    .forEach(part -> byPart.computeIfAbsent(part, _ -> new ArrayList<>(2)).add(view));
+        }
     }
 
     public List<HostView> hostViews() {
@@ -102,16 +113,22 @@ public final class Views {
         return kept.map(all -> all.find(keptVersion)).map(Versions.Provider::name);
     }
 
-    /** Returns whether the statements of several versions or copies can appear under one name. */
-    public boolean mergesSources() {
-        return !namesOfCopies.isEmpty()
-                || (!hostViews.isEmpty() && !versions.merged().isEmpty());
+    boolean isTwin(Node term) {
+        return !twins.isEmpty() && twins.contains(term);
     }
 
-    /** Returns the versions or the copies that are shown under a name. */
-    List<Node> sourcesOf(Node name) {
-        Versions.Provider provider = versions.find(name);
-        return provider == null ? copiesOf(name) : provider.versions();
+    /** Returns the host views of a provider. */
+    public List<HostView> ofProvider(Node name) {
+        return byProvider.getOrDefault(name, List.of());
+    }
+
+    /** Returns the host views that have statements of their own about a named part. */
+    public List<HostView> withPart(Node name) {
+        return byPart.getOrDefault(name, List.of());
+    }
+
+    public boolean hasParts() {
+        return !byPart.isEmpty();
     }
 
     /** Returns what a term of a query stands for. */

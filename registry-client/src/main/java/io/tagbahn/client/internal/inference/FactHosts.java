@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import java.util.function.Predicate;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Match;
@@ -21,33 +22,37 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The tags whose hosts show who has made the plain statements that a selector reads. An index fetches them together with its matches,
+ * The tags whose hosts show who has made the plain statements that a selector reads, and which rivals are drained. An index fetches them together with its matches,
  * and a copy watches them together with its candidates. Immutable.
  *
  * @param providers the tags of each provider whose hosts may have made one of the statements
+ * @param compared the descriptions and statements by which the selector compares providers
  */
-record FactHosts(Set<String> statements, Map<String, MatchResult> providers) {
+record FactHosts(Set<String> statements, Map<String, MatchResult> providers, Set<String> compared) {
 
-    private static final FactHosts NONE = new FactHosts(Set.of(), Map.of());
+    private static final FactHosts NONE = new FactHosts(Set.of(), Map.of(), Set.of());
 
     static FactHosts of(SparqlSelector selector, FactGraph graph, ProviderTags tags) {
         DisputableFacts disputable = graph.disputable(selector);
-        if (disputable.statements().isEmpty()) {
+        if (disputable.isEmpty()) {
             return NONE;
         }
-        Collection<String> providers = graph.candidates(
-                        selector, tags.descriptions().values(), StatePublisher.CANDIDATES_MAX)
-                .orElseGet(() -> Set.copyOf(disputable.resources()));
+        Set<String> providers = new HashSet<>(disputable.providers());
+        if (!disputable.resources().isEmpty()) {
+            providers.addAll(graph.candidates(selector, tags.descriptions().values(), StatePublisher.CANDIDATES_MAX)
+                    .orElseGet(() -> Set.copyOf(disputable.resources())));
+        }
         return new FactHosts(
                 disputable.statements(),
                 providers.stream()
                         .collect(Collectors.toMap(
                                 provider -> provider,
-                                provider -> tags.of(provider).tags())));
+                                provider -> tags.of(provider).tags())),
+                disputable.compared().values().stream().flatMap(List::stream).collect(Collectors.toSet()));
     }
 
     boolean isEmpty() {
-        return statements.isEmpty();
+        return statements.isEmpty() && providers.isEmpty();
     }
 
     Stream<String> tags() {
@@ -62,25 +67,35 @@ record FactHosts(Set<String> statements, Map<String, MatchResult> providers) {
      * Finds the hosts that disagree. A statement whose hosts are unknown counts for all.
      *
      * @param hostsOf returns empty if the registry has not responded
+     * @param leaving the hosts that are still listed only until the answers no longer need them
      */
     static Disputes disputes(
-            Collection<FactHosts> all, FactGraph graph, Function<String, Optional<List<Instance>>> hostsOf) {
+            Collection<FactHosts> all, FactGraph graph, Function<String, Optional<List<Instance>>> hostsOf, Set<InstanceId> leaving) {
         Map<String, Set<InstanceId>> byStatement = new HashMap<>();
         Map<String, Set<InstanceId>> byProvider = new HashMap<>();
+        Set<String> drained = new HashSet<>();
+        Predicate<String> isDrained = tag -> hostsOf.apply(tag)
+                .filter(hosts -> hosts.stream().noneMatch(host -> host.canTakeCalls() && !leaving.contains(host.id())))
+                .isPresent();
         for (FactHosts each : all) {
             each.statements.forEach(statement -> hostsOf.apply(statement)
                     .ifPresent(hosts -> byStatement.put(
                             statement, hosts.stream().map(Instance::id).collect(Collectors.toSet()))));
             each.providers.forEach((provider, tags) -> {
+                Set<InstanceId> ids = byProvider.computeIfAbsent(provider, _ -> new HashSet<>());
                 for (Match match : tags.matches()) {
                     hostsOf.apply(match.tag()).orElse(List.of()).stream()
                             .filter(host -> tags.admits(match, host))
-                            .forEach(host -> byProvider
-                                    .computeIfAbsent(provider, first -> new HashSet<>())
-                                    .add(host.id()));
+                            .forEach(host -> ids.add(host.id()));
                 }
             });
+            for (String source : each.compared) {
+                MatchResult tags = each.providers.get(source);
+                if (tags == null ? isDrained.test(source) : tags.matches().stream().map(Match::tag).allMatch(isDrained)) {
+                    drained.add(source);
+                }
+            }
         }
-        return byStatement.isEmpty() ? Disputes.NONE : graph.findDisputes(byStatement, byProvider);
+        return graph.findDisputes(byStatement, byProvider, drained);
     }
 }

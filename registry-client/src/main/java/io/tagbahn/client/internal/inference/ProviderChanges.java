@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import java.util.stream.Collectors;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
 import io.tagbahn.client.internal.cache.MissingHosts;
 import io.tagbahn.client.internal.cache.MissingHosts.Finding;
@@ -247,13 +248,25 @@ final class ProviderChanges {
     }
 
     /**
+     * Returns the hosts that have gone, and whose successors the state has. They are no rivals any longer.
+     *
+     * @param lag has the changes that the state lacks
+     */
+    Set<InstanceId> leaving(Lag lag) {
+        order.advance(lag);
+        return moves.values().stream()
+                .filter(move -> move.departure().filter(left -> !left.isHeld()).isPresent())
+                .map(move -> move.instance().id())
+                .collect(Collectors.toSet());
+    }
+
+    /**
      * Drops the hosts that have gone, once their successors are in the answers.
      *
-     * @param lag has the changes that the state lacks, and receives the reasons that this class knows
+     * @param lag receives the reasons that this class knows
      * @param areQueriesBehind whether a followed selector has yet to read the state's graph
      */
     void dropDeparted(Lag lag, boolean areQueriesBehind) {
-        order.advance(lag);
         if (moves.values()
                 .removeIf(move -> move.departure()
                         .filter(left -> areQueriesBehind ? left.isOverdue() : !left.isHeld())

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.client.internal.cache.MissingHosts.Finding;
 import io.tagbahn.client.internal.inference.ProviderState.Hosts;
 import io.tagbahn.client.internal.inference.ProviderState.Status;
@@ -56,6 +57,8 @@ final class StatePublisher {
         @Nullable
         PersistentMap<String, Hosts> judgedHosts;
 
+        Set<InstanceId> judgedLeaving = Set.of();
+
         Stage(ReasonerRuns.Graph graph, TagIndex index, long sinceNanos) {
             this.graph = graph;
             this.judged = current != null && current.graph.run() == graph.run() ? current.judged : graph;
@@ -99,16 +102,17 @@ final class StatePublisher {
             factHosts.remove(text);
         }
 
-        /** Returns the graph in which each of these hosts is judged by its own statements. */
-        ReasonerRuns.Graph graphFor(PersistentMap<String, Hosts> hosts) {
-            if (!hosts.equals(judgedHosts)) {
+        /** Returns the graph in which the statements count as these hosts decide. */
+        ReasonerRuns.Graph graphFor(PersistentMap<String, Hosts> hosts, Set<InstanceId> leaving) {
+            if (!hosts.equals(judgedHosts) || !leaving.equals(judgedLeaving)) {
+ judgedLeaving = leaving;
                 judgedHosts = hosts;
                 Disputes found = FactHosts.disputes(
                         factHosts.values(),
                         graph.facts(),
                         tag -> Optional.of(hosts.getOrDefault(tag, Hosts.UNKNOWN))
                                 .filter(listed -> listed.status() != Status.UNKNOWN)
-                                .map(listed -> listed.found().instances()));
+                                .map(listed -> listed.found().instances()), leaving);
                 if (!found.equals(judged.facts().disputes())) {
                     boolean isPublished =
                             state.filter(known -> known.graph().equals(judged)).isPresent();
@@ -322,7 +326,8 @@ final class StatePublisher {
         if (next != null) {
             lag.lacksChange(next.sinceNanos);
         }
-        ReasonerRuns.Graph latest = stage.factHosts.isEmpty() ? stage.judged : stage.graphFor(watches.snapshot());
+        Set<InstanceId> leaving = changes.leaving(lag);
+        ReasonerRuns.Graph latest = stage.factHosts.isEmpty() ? stage.judged : stage.graphFor(watches.snapshot(), leaving);
         changes.dropDeparted(lag, followed.stream().anyMatch(selector -> selector.isBehind(latest)));
         PersistentMap<String, Hosts> hosts = watches.snapshot();
         Set<String> ready = queries.keySet().stream()
@@ -330,7 +335,7 @@ final class StatePublisher {
                 .collect(Collectors.toUnmodifiableSet());
         Optional<ProviderState> before = state;
         ProviderState after = new ProviderState(
-                stage.graphFor(hosts),
+                stage.graphFor(hosts, leaving),
                 stage.providers,
                 hosts,
                 ready,

@@ -256,13 +256,13 @@ final class OwnStatementsTest {
     }
 
     @Test
-    void anotherHostsTagAboutAProviderCountsOnlyThroughItsOriginalIri() {
+    void anotherHostsTagAboutAProviderAlsoCountsThroughItsOriginalIri() {
         node.register(1, TestShop.offer("acme", 1));
         node.register(2, fact(":acme :auditedBy :auditor"));
         String link = "<http://www.w3.org/ns/prov#specializationOf>";
 
         assertThat(ports(answer(inference.follow(selector("{ ?provider :auditedBy [] }")))))
-                .isEmpty();
+                .containsExactly(1);
         assertThat(ports(answer(inference.follow(selector("{ ?provider " + link + "/:auditedBy [] }")))))
                 .containsExactly(1);
     }

@@ -217,6 +217,18 @@ final class RivalsTest {
     }
 
     @Test
+    void diagnosticDoesNotBlameAHostThatIsUp() {
+        register(1, describe(":acme a :payment ; :fee 1 ; :days 9 ."));
+        register(2, describe(":acme a :payment ; :fee 9 ; :days 1 ."));
+        register(3, fact(":acme :auditedBy :audit"));
+
+        assertThat(answer(inference.follow(selector("{ ?provider :fee 1 ; :days 1 ; :auditedBy [] }"))).diagnostics())
+                .singleElement()
+                .asString()
+                .contains("several versions");
+    }
+
+    @Test
     void agreeingVersionsCountTheirOffersOnce() {
         for (int build = 1; build <= 2; build++) {
             register(build, describe(":acme a :payment ; :build %s ; :offers [ :fee 1 ] .".formatted(build)));
