@@ -116,12 +116,13 @@ final class OracleRivals {
         RANKING.matcher(where).results().forEach(ranking -> parts.add(ranking.group(1)));
         RIVAL_DAYS.matcher(where).results().forEach(rivals -> parts.add(rivals.group()));
         RIVAL_OFFERS.matcher(where).results().forEach(_ -> parts.add(":offers ? :currency ? :fee ?"));
-        List<MatchResult> patterns = COMPARED.matcher(String.join(" ", parts)).results().toList();
-        return triple -> patterns.stream()
-                .anyMatch(pattern -> pattern.group(1) != null
-                        ? triple.getPredicate().equals(term(pattern.group(1)))
-                        : triple.getPredicate().equals(RDF.Nodes.type)
-                                && triple.getObject().equals(term(pattern.group(2))));
+        List<Triple> patterns = COMPARED.matcher(String.join(" ", parts))
+                .results()
+                .map(pattern -> pattern.group(1) != null
+                        ? Triple.create(Node.ANY, term(pattern.group(1)), Node.ANY)
+                        : Triple.create(Node.ANY, RDF.Nodes.type, term(pattern.group(2))))
+                .toList();
+        return triple -> patterns.stream().anyMatch(pattern -> pattern.matches(triple));
     }
 
     /**

@@ -148,6 +148,8 @@ public final class SelectorOracle {
         private final Map<Host, Graph> graphs;
         private final OracleRivals rivals;
         private final Graph live;
+        private final Map<String, Map<Integer, Double>> answers = new HashMap<>();
+        private final Map<String, Query> queries = new HashMap<>();
 
         private Verdicts(Map<Host, Graph> graphs, OracleRivals rivals) {
             this.graphs = graphs;
@@ -161,11 +163,20 @@ public final class SelectorOracle {
          * @param where a group of patterns, with values in place of its parameters
          */
         public Map<Integer, Double> fees(String where) {
-            Predicate<Triple> isCompared = rivals.comparedBy(where);
-            Map<Host, Graph> seen = new HashMap<>();
-            graphs.forEach((host, graph) -> graph.find()
-                    .filterDrop(isCompared.and(triple -> !live.contains(triple)))
-                    .forEach(seen.computeIfAbsent(host, _ -> ModelFactory.createDefaultModel().getGraph())::add));
+            return new TreeMap<>(answers.computeIfAbsent(where, this::findFees));
+        }
+
+        private Map<Integer, Double> findFees(String where) {
+            Predicate<Triple> isDrained = rivals.comparedBy(where).and(triple -> !live.contains(triple));
+            Map<Host, Graph> seen = new HashMap<>(graphs);
+            seen.replaceAll((_, graph) -> {
+                if (graph.stream().noneMatch(isDrained)) {
+                    return graph;
+                }
+                Graph rest = ModelFactory.createDefaultModel().getGraph();
+                graph.find().filterDrop(isDrained).forEach(rest::add);
+                return rest;
+            });
             Map<List<Object>, List<Node>> ofRivals = new HashMap<>();
             BiFunction<Host, String, List<Node>> values = (rival, patterns) -> ofRivals.computeIfAbsent(
                     List.of(rival, patterns),
@@ -186,7 +197,7 @@ public final class SelectorOracle {
  private void addFees(Host host, Graph graph, String where, Map<Integer, Double> fees) {
                 Node provider = rename(":" + host.provider());
                 try (QueryExec execution = QueryExec.graph(graph)
-.query(queryOf(where))
+.query(queries.computeIfAbsent(where, this::queryOf))
 .set(ARQConstants.sysOptimizerFactory, (RewriteFactory) _ -> OracleValues::rewrite)
                         .build()) {
                     execution.select().forEachRemaining(row -> {
