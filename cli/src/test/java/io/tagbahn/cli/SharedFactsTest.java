@@ -80,6 +80,7 @@ final class SharedFactsTest {
             ?provider :via/:in+ :EU                                    | FR in EU         | bank in FR       | false
             ?provider :via/:in+ :EU                                    | far in EU        | bank in EU       | true
             ?provider a :card . :auditor :approves ?provider           | auditor approves acme | far in EU   | false
+            ?provider :certifiedBy :auditor                            | acme certifiedBy auditor | far in EU | false
             ?provider :via/:in ?area BIND (STR(?area) AS ?label)       | bank in EU       | bank in US       | true
             ?provider :via/:in ?area BIND (?area = :EU AS ?ok) FILTER (?ok) | bank in EU  | bank in US       | false
             ?provider :via ?bank OPTIONAL { ?bank :in ?area }          | bank in EU       | far in EU        | true
