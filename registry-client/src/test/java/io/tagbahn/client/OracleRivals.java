@@ -53,7 +53,9 @@ final class OracleRivals {
     private Stream<Triple> factsOf(Host host) {
         return host.statements().stream()
                 .map(fact -> Triple.create(
-                        names.apply(fact.getSubject()), names.apply(fact.getPredicate()), names.apply(fact.getObject())));
+                        names.apply(fact.getSubject()),
+                        names.apply(fact.getPredicate()),
+                        names.apply(fact.getObject())));
     }
 
     /** Returns what the hosts that are up have stated. */
@@ -90,8 +92,8 @@ final class OracleRivals {
                         .filter(version -> version.provider().equals(host.provider()))
                         .allMatch(version -> version.hasDescription()
                                 && hosts.stream()
-                                        .anyMatch(replica ->
-                                                isUp(replica) && replica.statements().equals(version.statements())));
+                                        .anyMatch(replica -> isUp(replica)
+                                                && replica.statements().equals(version.statements())));
     }
 
     private boolean refersTo(Host host, Node resource) {
@@ -139,10 +141,13 @@ final class OracleRivals {
                     pattern,
                     hosts.stream()
                             .filter(this::isUp)
-                            .filter(rival ->
-                                    isAggregate || rival.equals(host) || !rival.provider().equals(host.provider()))
+                            .filter(rival -> isAggregate
+                                    || rival.equals(host)
+                                    || !rival.provider().equals(host.provider()))
                             .flatMap(rival -> values
-                                    .apply(rival, ofOwnGraph.apply(pattern.group().replace("?rival", ":" + rival.provider())))
+                                    .apply(
+                                            rival,
+                                            ofOwnGraph.apply(pattern.group().replace("?rival", ":" + rival.provider())))
                                     .stream()));
         });
         return RIVAL_DAYS
@@ -152,7 +157,8 @@ final class OracleRivals {
                                 pattern,
                                 hosts.stream()
                                         .filter(this::isUp)
-                                        .flatMap(rival -> values.apply(rival, ofOwnGraph.apply(pattern.group())).stream()))
+                                        .flatMap(rival ->
+                                                values.apply(rival, ofOwnGraph.apply(pattern.group())).stream()))
                         : pattern.group());
     }
 

@@ -189,23 +189,23 @@ public final class SelectorOracle {
         }
 
         private Query queryOf(String where) {
- return QueryFactory.create("PREFIX : <" + TestShop.NS + "> SELECT * "
+            return QueryFactory.create("PREFIX : <" + TestShop.NS + "> SELECT * "
                     + TERM.matcher(where)
                             .replaceAll(term -> Matcher.quoteReplacement("<" + rename(term.group()) + ">")));
-}
+        }
 
- private void addFees(Host host, Graph graph, String where, Map<Integer, Double> fees) {
-                Node provider = rename(":" + host.provider());
-                try (QueryExec execution = QueryExec.graph(graph)
-.query(queries.computeIfAbsent(where, this::queryOf))
-.set(ARQConstants.sysOptimizerFactory, (RewriteFactory) _ -> OracleValues::rewrite)
-                        .build()) {
-                    execution.select().forEachRemaining(row -> {
-                        if (provider.equals(row.get("provider"))) {
-                            fees.merge(host.port(), valueOf(Optional.ofNullable(row.get("fee"))), Math::min);
-                        }
-                    });
-                }
+        private void addFees(Host host, Graph graph, String where, Map<Integer, Double> fees) {
+            Node provider = rename(":" + host.provider());
+            try (QueryExec execution = QueryExec.graph(graph)
+                    .query(queries.computeIfAbsent(where, this::queryOf))
+                    .set(ARQConstants.sysOptimizerFactory, (RewriteFactory) _ -> OracleValues::rewrite)
+                    .build()) {
+                execution.select().forEachRemaining(row -> {
+                    if (provider.equals(row.get("provider"))) {
+                        fees.merge(host.port(), valueOf(Optional.ofNullable(row.get("fee"))), Math::min);
+                    }
+                });
+            }
         }
     }
 

@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal;
 
-import io.tagbahn.semantics.internal.sparql.ProviderQuery;
-import io.tagbahn.semantics.internal.local.FactGroups;
-import java.util.stream.Stream;
-import java.util.function.Consumer;
-import java.util.Optional;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.description.NamedParts;
+import io.tagbahn.semantics.internal.local.FactGroups;
+import io.tagbahn.semantics.internal.sparql.ProviderQuery;
 import io.tagbahn.semantics.internal.view.Synonyms;
 import io.tagbahn.semantics.internal.view.Versions;
 import java.util.ArrayList;
@@ -18,10 +15,12 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
@@ -57,8 +56,8 @@ final class DisputeFinder {
 
     DisputeFinder(Graph graph, OwnStatements own, Versions versions, TagReasoner reasoner) {
         this.graph = graph;
- this.reasoner = reasoner;
- this.twins = new Twins(graph, own);
+        this.reasoner = reasoner;
+        this.twins = new Twins(graph, own);
         this.own = own;
         this.shared = own.shared();
         this.versions = versions;
@@ -77,7 +76,8 @@ final class DisputeFinder {
 
     private void findLinks() {
         open.forEach(resource -> links.put(resource, new ArrayList<>()));
-        Consumer<String> add = link -> Optional.ofNullable(links.get(targetOf(link))).ifPresent(all -> all.add(link));
+        Consumer<String> add =
+                link -> Optional.ofNullable(links.get(targetOf(link))).ifPresent(all -> all.add(link));
         own.links().forEach((_, ofDescription) -> ofDescription.forEach(add));
         shared.all().stream().filter(NamedParts::isLink).forEach(add);
         // A part may also lead to its provider, which is known by its type.
@@ -89,7 +89,8 @@ final class DisputeFinder {
     }
 
     private Node targetOf(String link) {
-        return versions.synonyms().nameOf(Vocabulary.node(NamedParts.objectOf(link).orElseThrow()));
+        return versions.synonyms()
+                .nameOf(Vocabulary.node(NamedParts.objectOf(link).orElseThrow()));
     }
 
     Twins twins() {
@@ -133,8 +134,7 @@ final class DisputeFinder {
         if (byQuery.size() >= QUERIES_MAX) {
             byQuery.clear();
         }
-        return byQuery.computeIfAbsent(
-                selector.text(), _ -> disputable(selector.query()));
+        return byQuery.computeIfAbsent(selector.text(), _ -> disputable(selector.query()));
     }
 
     /** Returns whether a pattern, with any values, matches a statement about a resource. */
@@ -154,17 +154,23 @@ final class DisputeFinder {
                 .filter(resource -> versions.find(resource) != null
                         || query.patterns().stream().anyMatch(pattern -> reads(pattern, resource)))
                 .toList();
-        boolean fits = read.stream().mapToInt(resource -> shared.readAbout(resource).size()).sum() <= STATEMENTS_MAX;
+        boolean fits = read.stream()
+                        .mapToInt(resource -> shared.readAbout(resource).size())
+                        .sum()
+                <= STATEMENTS_MAX;
         Set<String> statements = new LinkedHashSet<>();
         Set<Node> resources = new LinkedHashSet<>();
         Set<String> providers = new HashSet<>();
         for (Node resource : read) {
             Versions.Provider described = versions.find(resource);
-            if (fits || ((described != null || !hasOneValueEach(resource))
-                    && statements.size() + shared.readAbout(resource).size() <= STATEMENTS_MAX)) {
+            if (fits
+                    || ((described != null || !hasOneValueEach(resource))
+                            && statements.size() + shared.readAbout(resource).size() <= STATEMENTS_MAX)) {
                 resources.add(resource);
                 statements.addAll(shared.about(resource));
-                Stream.ofNullable(described).flatMap(provider -> provider.versions().stream()).forEach(version -> providers.add(version.getURI()));
+                Stream.ofNullable(described)
+                        .flatMap(provider -> provider.versions().stream())
+                        .forEach(version -> providers.add(version.getURI()));
             }
         }
         resources.stream().map(this::linksOf).forEach(some -> {
@@ -206,16 +212,19 @@ final class DisputeFinder {
         Set<Triple> ofShared = new HashSet<>();
         for (Triple pattern : patterns) {
             predicatesOf(synonyms.nameOf(pattern.getPredicate()))
-                    .flatMap(link -> synonyms.spellingsOf(pattern.getObject()).stream().flatMap(object -> graph.stream(Node.ANY, link, object)))
+                    .flatMap(link -> synonyms.spellingsOf(pattern.getObject()).stream()
+                            .flatMap(object -> graph.stream(Node.ANY, link, object)))
                     .forEach(triple -> FactGroups.ownerOf(triple.getSubject())
                             .ifPresentOrElse(owner -> sources.put(triple, List.of(owner)), () -> ofShared.add(triple)));
         }
-        for (Node subject : ofShared.stream().map(Triple::getSubject).filter(Node::isURI).collect(Collectors.toSet())) {
+        for (Node subject :
+                ofShared.stream().map(Triple::getSubject).filter(Node::isURI).collect(Collectors.toSet())) {
             for (String statement : shared.readAbout(synonyms.nameOf(subject))) {
                 reasoner.hierarchy()
                         .implied(FactInput.tripleOf(statement))
                         .filter(ofShared::contains)
-                        .forEach(triple -> sources.computeIfAbsent(triple, _ -> new ArrayList<>(1)).add(statement));
+                        .forEach(triple -> sources.computeIfAbsent(triple, _ -> new ArrayList<>(1))
+                                .add(statement));
             }
             reasoner.ontologyFacts().find(subject, Node.ANY).stream()
                     .flatMap(reasoner.hierarchy()::implied)
@@ -235,9 +244,10 @@ final class DisputeFinder {
     private boolean isContested(Node resource, Map<String, Set<InstanceId>> hostsByStatement) {
         List<String> statements = shared.about(resource);
         Set<InstanceId> ofFirst = hostsByStatement.get(statements.getFirst());
-        return ofFirst != null && (versions.find(resource) != null
-                || named.contains(resource)
-                || statements.stream().anyMatch(statement -> !ofFirst.equals(hostsByStatement.get(statement))));
+        return ofFirst != null
+                && (versions.find(resource) != null
+                        || named.contains(resource)
+                        || statements.stream().anyMatch(statement -> !ofFirst.equals(hostsByStatement.get(statement))));
     }
 
     Disputes find(
@@ -249,7 +259,9 @@ final class DisputeFinder {
                         open.stream()
                                 .filter(resource -> isContested(resource, hostsByStatement))
                                 .collect(Collectors.toMap(resource -> resource, this::linksOf)),
-                        drained.stream().filter(source -> !hasLiveTwin(source, drained)).collect(Collectors.toSet()));
+                        drained.stream()
+                                .filter(source -> !hasLiveTwin(source, drained))
+                                .collect(Collectors.toSet()));
     }
 
     /** Such a version changes no answer, so it need not make the queries run again. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal;
 
-import java.util.Objects;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.semantics.internal.description.NamedParts;
 import io.tagbahn.semantics.internal.description.OwnedIri;
@@ -12,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -121,8 +121,8 @@ final class DisputeSearch {
     private Set<Disputes.Group> groupsOf(String provider, Set<InstanceId> hosts) {
         Node name = nameOf(provider);
         boolean isDescription = OwnedIri.parse(provider).isPresent();
-        Map<Set<String>, Set<InstanceId>> byTags =
-                hosts.stream().collect(Collectors.groupingBy(
+        Map<Set<String>, Set<InstanceId>> byTags = hosts.stream()
+                .collect(Collectors.groupingBy(
                         host -> tagsByHost.getOrDefault(host, Set.of()), HashMap::new, Collectors.toSet()));
         if (isDescription && hosts.isEmpty()) {
             byTags.put(Set.of(), hosts); // its first host must not get calls before a suspension applies to it
@@ -134,14 +134,15 @@ final class DisputeSearch {
         Map<Set<String>, Map<Node, Set<String>>> seen = new HashMap<>();
         Set<Node> disputed = new HashSet<>();
         for (Set<String> tags : byTags.keySet()) {
-            seen.computeIfAbsent(tags, _ -> seenBy(provider, tags, described.keySet())).forEach((resource, statements) -> {
-                if (described.containsKey(resource)
-                        ? !described.get(resource).containsAll(statements)
-                        : (resource.equals(name) && versions.find(name) != null)
-                                || !statements.equals(knownAbout(resource))) {
-                    disputed.add(resource);
-                }
-            });
+            seen.computeIfAbsent(tags, _ -> seenBy(provider, tags, described.keySet()))
+                    .forEach((resource, statements) -> {
+                        if (described.containsKey(resource)
+                                ? !described.get(resource).containsAll(statements)
+                                : (resource.equals(name) && versions.find(name) != null)
+                                        || !statements.equals(knownAbout(resource))) {
+                            disputed.add(resource);
+                        }
+                    });
         }
         Map<Map<Node, Set<String>>, Map<Node, Set<String>>> counted = new HashMap<>();
         Map<Map<Node, Set<String>>, Set<InstanceId>> members = new HashMap<>();
@@ -155,14 +156,19 @@ final class DisputeSearch {
             counted.computeIfAbsent(stated, _ -> ofHosts)
                     .forEach((resource, statements) -> statements.retainAll(ofHosts.getOrDefault(resource, Set.of())));
         });
-        List<String> contested = counted.keySet().stream().flatMap(stated -> flatten(stated).stream()).toList();
-        boolean isAllDescribed = isDescription && counted.size() == 1 && Set.copyOf(own.of(provider)).containsAll(contested);
+        List<String> contested = counted.keySet().stream()
+                .flatMap(stated -> flatten(stated).stream())
+                .toList();
+        boolean isAllDescribed = isDescription
+                && counted.size() == 1
+                && Set.copyOf(own.of(provider)).containsAll(contested);
         return counted.entrySet().stream()
                 .map(group -> new Disputes.Group(
                         group.getValue(),
                         Optional.ofNullable(members.get(group.getKey()))
                                 .filter(_ -> !isAllDescribed)
-                                .map(some -> new HostGroup(some, HostGroup.Condition.of(contested, flatten(group.getKey()))))))
+                                .map(some -> new HostGroup(
+                                        some, HostGroup.Condition.of(contested, flatten(group.getKey()))))))
                 .collect(Collectors.toSet());
     }
 
@@ -211,7 +217,9 @@ final class DisputeSearch {
                 || described.versions().stream()
                         .map(Node::getURI)
                         .anyMatch(version -> !version.equals(provider)
-                                && hostsByProvider.getOrDefault(version, Set.of()).isEmpty())) {
+                                && hostsByProvider
+                                        .getOrDefault(version, Set.of())
+                                        .isEmpty())) {
             return List.of();
         }
         Set<String> stated = tags.stream()

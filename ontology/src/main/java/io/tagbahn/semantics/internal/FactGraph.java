@@ -161,7 +161,9 @@ public final class FactGraph {
      * @param drained those sources of {@linkplain DisputableFacts#compared compared} triples of which no host can take calls
      */
     public Disputes findDisputes(
-            Map<String, Set<InstanceId>> hostsByStatement, Map<String, Set<InstanceId>> hostsByProvider, Set<String> drained) {
+            Map<String, Set<InstanceId>> hostsByStatement,
+            Map<String, Set<InstanceId>> hostsByProvider,
+            Set<String> drained) {
         return finder().find(hostsByStatement, hostsByProvider, drained);
     }
 
@@ -322,9 +324,7 @@ public final class FactGraph {
 
     private List<RowStore.Entry> entriesOf(SparqlSelector selector, Binding values) {
         if (!asksAboutVersions(selector)) {
-            return store.use(
-                    selector,
-                    selector.query().indexableParameters(values));
+            return store.use(selector, selector.query().indexableParameters(values));
         }
         return comparesVersions(selector, values) ? List.of() : store.use(selector, List.of());
     }
@@ -359,7 +359,8 @@ public final class FactGraph {
             Node term = Vocabulary.node(iri);
             renamesTerms |= !names.termFor(term).equals(term);
         }
-        Map<Triple, List<String>> compared = disputes.drained().isEmpty() ? Map.of() : disputable(selector).compared();
+        Map<Triple, List<String>> compared =
+                disputes.drained().isEmpty() ? Map.of() : disputable(selector).compared();
         return new QueriedGraph(graph, counts, names, renamesTerms, triple -> {
             List<String> sources = compared.isEmpty() ? null : compared.get(triple);
             return sources != null && disputes.drained().containsAll(sources);

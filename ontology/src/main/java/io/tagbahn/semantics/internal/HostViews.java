@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal;
 
-import java.util.Objects;
 import io.tagbahn.semantics.internal.description.OwnedIri;
 import io.tagbahn.semantics.internal.view.HostView;
 import io.tagbahn.semantics.internal.view.HostView.Own;
@@ -15,6 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -47,7 +47,12 @@ final class HostViews {
 
     private final Views views;
 
-    HostViews(FactGraph.Contents contents, TagReasoner reasoner, Disputes disputes, Twins twins, boolean keepsGeneratedIris) {
+    HostViews(
+            FactGraph.Contents contents,
+            TagReasoner reasoner,
+            Disputes disputes,
+            Twins twins,
+            boolean keepsGeneratedIris) {
         OwnStatements own = contents.own();
         this.graph = contents.graph();
         this.reasoner = reasoner;
@@ -122,7 +127,12 @@ final class HostViews {
         Map<Node, Own> parts = new HashMap<>();
         own.copiesOf(version.getURI()).forEach((name, copy) -> {
             namesOfCopies.put(copy, name);
-            parts.put(name, ownAs(name, Stream.concat(Stream.of(copy), versionsOf(name).stream()).toList()));
+            parts.put(
+                    name,
+                    ownAs(
+                            name,
+                            Stream.concat(Stream.of(copy), versionsOf(name).stream())
+                                    .toList()));
         });
         if (!parts.isEmpty()) {
             byProvider.computeIfAbsent(version, this::viewOf).own().putAll(parts);
@@ -131,7 +141,12 @@ final class HostViews {
         Versions.Provider provider = versions.find(version);
         if (!parts.isEmpty() && provider != null && provider.isStated()) {
             Node name = provider.name();
-            byProvider.put(name, new HostView(name, name, Map.of(name, new Own(synonyms.spellingsOf(name), List.of(), /* hasAxioms= */ false))));
+            byProvider.put(
+                    name,
+                    new HostView(
+                            name,
+                            name,
+                            Map.of(name, new Own(synonyms.spellingsOf(name), List.of(), /* hasAxioms= */ false))));
         }
     }
 
@@ -141,7 +156,7 @@ final class HostViews {
                 .map(Versions.Provider::name)
                 .filter(name -> !name.equals(base.name()));
         group.stated().forEach((resource, statements) -> {
-Own described = own.get(resource);
+            Own described = own.get(resource);
             // The subjects of a description stay, but the original IRI has the statements of all hosts.
             List<Node> subjects = described == null
                     ? resource.equals(base.name()) ? List.of() : versionsOf(resource)
@@ -150,7 +165,8 @@ Own described = own.get(resource);
                             .toList();
             // What rules conclude about the original IRI of a copied part may come from any copy.
             boolean isCopy = described != null && group.hosts().isEmpty() && !resource.equals(base.name());
-            Set<Triple> triples = new LinkedHashSet<>(isCopy ? List.of() : common.computeIfAbsent(resource, this::commonTriples));
+            Set<Triple> triples =
+                    new LinkedHashSet<>(isCopy ? List.of() : common.computeIfAbsent(resource, this::commonTriples));
             implied(statements).filter(graph::contains).forEach(triples::add);
             if (original.filter(resource::equals).isPresent()) {
                 // They count for the version, whose link to the original IRI still leads to what all hosts say.

@@ -135,7 +135,8 @@ public final class IncrementalReasoner {
             }
             obstacle = ofRules;
         }
-        return reasoner.conclude(facts.without(attribution::isWithheld), attribution.parts(), attribution.links(), withGraph, memory);
+        return reasoner.conclude(
+                facts.without(attribution::isWithheld), attribution.parts(), attribution.links(), withGraph, memory);
     }
 
     /** Names the rule or description that kept the last run from being local, if one did. */

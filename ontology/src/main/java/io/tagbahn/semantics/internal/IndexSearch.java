@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal;
 
-import io.tagbahn.semantics.internal.description.Facts;
-import java.util.Optional;
 import io.tagbahn.model.Degree;
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.Diagnostics;
@@ -15,6 +13,7 @@ import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Term;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.internal.description.DescriptionText;
+import io.tagbahn.semantics.internal.description.Facts;
 import io.tagbahn.semantics.internal.description.OwnedIri;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,6 +22,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -111,16 +111,19 @@ final class IndexSearch {
         if (!hasTags && !providers.iris().isEmpty()) {
             String first = providers.iris().getFirst();
             String shown = DescriptionText.withOriginalNames("<" + first + ">");
-            diagnostics.add(Diagnostic.hint(isDescribed(first)
-                    ? shown + " matches only if the statements of several versions or copies are combined, so none of its hosts does"
-                    : "no host offers any value of ?provider, such as " + shown));
+            diagnostics.add(Diagnostic.hint(
+                    isDescribed(first)
+                            ? shown
+                                    + " matches only if the statements of several versions or copies are combined, so none of its hosts does"
+                            : "no host offers any value of ?provider, such as " + shown));
         }
         return withReasonerHints(diagnostics);
     }
 
     private boolean isDescribed(String provider) {
         return Concepts.iri(provider)
-                .map(name -> new TagPattern.Shape(Optional.empty(), Optional.of(Facts.SPECIALIZATION_OF), Optional.of(name)))
+                .map(name ->
+                        new TagPattern.Shape(Optional.empty(), Optional.of(Facts.SPECIALIZATION_OF), Optional.of(name)))
                 .filter(link -> hasMatch(MatchQuery.of(link)))
                 .isPresent();
     }

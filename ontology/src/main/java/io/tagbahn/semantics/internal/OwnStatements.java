@@ -16,7 +16,8 @@ import org.apache.jena.graph.Node;
  * @param parts the statements of each description about its named parts
  * @param links the statements of each description that lead to a named resource
  */
-record OwnStatements(SharedFacts shared, PersistentMap<String, List<String>> parts, PersistentMap<String, List<String>> links) {
+record OwnStatements(
+        SharedFacts shared, PersistentMap<String, List<String>> parts, PersistentMap<String, List<String>> links) {
 
     List<String> of(String description) {
         return parts.getOrDefault(description, List.of());

@@ -176,7 +176,12 @@ public final class ReasonerSetup {
     public Model infer(Collection<Ontology> ontologies, List<String> facts, PersistentMap<String, List<String>> parts) {
         TagReasoner.Conclusions conclusions = new TagReasoner(this, ontologies, OntologyScope.EVERYTHING)
                 .querying(PredicateSet.ALL)
-                .conclude(facts, parts, PersistentMap.empty(), Optional.of(UnaryOperator.identity()), MemoryBudget.UNLIMITED);
+                .conclude(
+                        facts,
+                        parts,
+                        PersistentMap.empty(),
+                        Optional.of(UnaryOperator.identity()),
+                        MemoryBudget.UNLIMITED);
         conclusions.diagnostics().forEach(log::warn);
         Graph entailed = conclusions.graph().orElseThrow().graph();
         return ReasoningBudget.run(limits, MemoryBudget.UNLIMITED, budget -> {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal;
 
-import io.tagbahn.semantics.internal.description.NamedParts;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Statement;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.internal.description.Facts;
+import io.tagbahn.semantics.internal.description.NamedParts;
 import io.tagbahn.semantics.internal.description.OwnedIri;
 import io.tagbahn.semantics.internal.description.ReportedPatterns;
 import java.util.ArrayDeque;
@@ -61,7 +61,9 @@ public final class StatedFacts {
 
         Author(Collection<String> tags) {
             this.tags = tags;
-            this.providers = providersIn(tags.stream().filter(tag -> !tag.startsWith("<") || NamedParts.isType(tag)).toList())
+            this.providers = providersIn(tags.stream()
+                            .filter(tag -> !tag.startsWith("<") || NamedParts.isType(tag))
+                            .toList())
                     .map(StatedFacts.this::nameOf)
                     .collect(Collectors.toSet());
         }
@@ -123,10 +125,12 @@ public final class StatedFacts {
         checkDeadline.run();
         if (tags.stream().anyMatch(this::reads) && added.add(tags)) {
             Author author = new Author(tags);
-            tags.stream().flatMap(tag -> Fact.of(tag).stream()).forEach(stated -> conclusionsOf(stated).forEach(fact -> {
-                ofHosts.add(fact);
-                sources.computeIfAbsent(fact, _ -> new ArrayList<>(1)).add(new Source(author, stated));
-            }));
+            tags.stream()
+                    .flatMap(tag -> Fact.of(tag).stream())
+                    .forEach(stated -> conclusionsOf(stated).forEach(fact -> {
+                        ofHosts.add(fact);
+                        sources.computeIfAbsent(fact, _ -> new ArrayList<>(1)).add(new Source(author, stated));
+                    }));
         }
     }
 
@@ -283,7 +287,9 @@ public final class StatedFacts {
             String subject = nameOf(source.stated().subject());
             if (source.author().providers.contains(judged)) {
                 return !resources.contains(subject)
-                        && OwnedIri.subjectOf(source.stated().object()).filter(OwnedIri::isProvider).isEmpty();
+                        && OwnedIri.subjectOf(source.stated().object())
+                                .filter(OwnedIri::isProvider)
+                                .isEmpty();
             }
             return !resources.contains(subject)
                     || subject.equals(judged)
@@ -296,7 +302,8 @@ public final class StatedFacts {
             Function<Index, Stream<Fact>> matching = index -> index.find(subject, predicate)
                     .filter(fact -> object.map(fact.object()::equals).orElse(true));
             List<Fact> ofOthers = matching.apply(ofHosts)
-                    .filter(fact -> sources.getOrDefault(fact, List.of()).stream().anyMatch(this::counts))
+                    .filter(fact ->
+                            sources.getOrDefault(fact, List.of()).stream().anyMatch(this::counts))
                     .toList();
             used.addAll(ofOthers);
             return Stream.of(matching.apply(own), matching.apply(ofOntologies), ofOthers.stream())

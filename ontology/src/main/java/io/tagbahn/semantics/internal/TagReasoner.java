@@ -139,7 +139,7 @@ public final class TagReasoner {
     Conclusions conclude(
             Collection<String> facts,
             PersistentMap<String, List<String>> parts,
-PersistentMap<String, List<String>> links,
+            PersistentMap<String, List<String>> links,
             boolean withGraph,
             MemoryBudget memory) {
         return conclude(facts, parts, links, withGraph ? Optional.of(CanonicalTerms::into) : Optional.empty(), memory);
@@ -148,7 +148,8 @@ PersistentMap<String, List<String>> links,
     /** @param literals present if the graph is wanted; it may convert the triples on their way into the graph */
     Conclusions conclude(
             Collection<String> facts,
-            PersistentMap<String, List<String>> parts, PersistentMap<String, List<String>> links,
+            PersistentMap<String, List<String>> parts,
+            PersistentMap<String, List<String>> links,
             Optional<UnaryOperator<Consumer<Triple>>> literals,
             MemoryBudget memory) {
         Optional<Graph> entailed = literals.map(_ -> GraphMemFactory.createDefaultGraphSameTerm());

@@ -140,11 +140,9 @@ final class TermChecks {
                             "a UUID is not made for each call, but only when the facts change; to spread calls, remove LIMIT or ask for ties"));
         }
         if (!knowsHosts) {
-            diagnostics.add(
-                    Diagnostic.hint(
-                            "the query reads more than " + DisputeFinder.STATEMENTS_MAX
-                                    + " statements whose hosts decide whether they count, so it may select a wrong version or compare with a drained provider;"
- + " register descriptions instead of plain tags, and compare providers with ORDER BY"));
+            diagnostics.add(Diagnostic.hint("the query reads more than " + DisputeFinder.STATEMENTS_MAX
+                    + " statements whose hosts decide whether they count, so it may select a wrong version or compare with a drained provider;"
+                    + " register descriptions instead of plain tags, and compare providers with ORDER BY"));
         }
         return new Findings(diagnostics, unknownTerms, inFacts);
     }

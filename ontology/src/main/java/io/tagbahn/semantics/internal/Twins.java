@@ -31,8 +31,13 @@ final class Twins {
                 && byName.computeIfAbsent(
                         provider.name(),
                         _ -> provider.versions().stream()
-                                        .allMatch(version -> own.copiesOf(version.getURI()).isEmpty())
-                                && provider.versions().stream().map(this::triplesOf).distinct().count() == 1);
+                                        .allMatch(version ->
+                                                own.copiesOf(version.getURI()).isEmpty())
+                                && provider.versions().stream()
+                                                .map(this::triplesOf)
+                                                .distinct()
+                                                .count()
+                                        == 1);
     }
 
     /** Returns the triples that are connected to a version by its own nodes, without the version's part of their IRIs. */
@@ -45,15 +50,19 @@ final class Twins {
             } else if (seen.add(term)) {
                 pending.add(term);
             }
-            return Vocabulary.node("~" + term.getURI().substring(version.getURI().length()));
+            return Vocabulary.node(
+                    "~" + term.getURI().substring(version.getURI().length()));
         };
         Set<Triple> triples = new HashSet<>();
         while (!pending.isEmpty()) {
             Node node = pending.remove();
-            for (Triple pattern : List.of(Triple.create(node, Node.ANY, Node.ANY), Triple.create(Node.ANY, Node.ANY, node))) {
+            for (Triple pattern :
+                    List.of(Triple.create(node, Node.ANY, Node.ANY), Triple.create(Node.ANY, Node.ANY, node))) {
                 graph.find(pattern)
                         .forEach(triple -> triples.add(Triple.create(
-                                visit.apply(triple.getSubject()), triple.getPredicate(), visit.apply(triple.getObject()))));
+                                visit.apply(triple.getSubject()),
+                                triple.getPredicate(),
+                                visit.apply(triple.getObject()))));
             }
         }
         return triples;

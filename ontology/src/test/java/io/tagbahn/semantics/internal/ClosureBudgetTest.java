@@ -150,7 +150,8 @@ final class ClosureBudgetTest {
 
     private static FactGraph factGraph(Graph graph) {
         TagReasoner reasoner = new TagReasoner(Reasoning.rdfs().setup(), List.of(), OntologyScope.EVERYTHING);
-        OwnStatements none = new OwnStatements(reasoner.sharedAmong(List.of()), PersistentMap.empty(), PersistentMap.empty());
+        OwnStatements none =
+                new OwnStatements(reasoner.sharedAmong(List.of()), PersistentMap.empty(), PersistentMap.empty());
         return new FactGraph(
                 new FactGraph.Contents(graph, PersistentMap.empty(), new Versions(reasoner.synonyms()), none),
                 TermClosure.empty(),

@@ -39,13 +39,15 @@ final class StatedFactsTest {
     void onlyVersionsAndCopiesAreHidden(String ofOtherHost, String patterns, boolean counts) {
         List<String> acme = statements("acme a card; acme offers offer; offer status new");
         StatedFacts facts = new StatedFacts(
-                TermClosure.withDerived(List.of(), OntologyScope.values()[0], ReasonerSetup.Derivation.NONE),
+                TermClosure.withDerived(List.of(), OntologyScope.EVERYTHING, ReasonerSetup.Derivation.NONE),
                 Set.of(NS + "offers", NS + "status", NS + "rating"),
                 () -> {});
         facts.addTags(acme);
         facts.addTags(statements(ofOtherHost));
 
-        assertThat(facts.viewOf(acme).matches("<" + NS + "acme>", statements(patterns)).orElseThrow())
+        assertThat(facts.viewOf(acme)
+                        .matches("<" + NS + "acme>", statements(patterns))
+                        .orElseThrow())
                 .hasSize(counts ? 1 : 0);
     }
 }

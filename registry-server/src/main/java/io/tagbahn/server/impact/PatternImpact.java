@@ -111,8 +111,8 @@ final class PatternImpact {
                 key.side() == Side.BEFORE ? comparison.before() : comparison.after(), terms, comparison::checkDeadline);
         stated.addOntologyFacts(definitions.facts(key.side()));
         comparison.replay().groups().stream()
-.filter(group -> group.namespace().equals(key.namespace()))
-.forEach(group -> stated.addTags(group.tags()));
+                .filter(group -> group.namespace().equals(key.namespace()))
+                .forEach(group -> stated.addTags(group.tags()));
         return stated;
     }
 }

@@ -57,7 +57,9 @@ public final class NamedParts {
         return !isType(fact)
                 && !fact.startsWith(HIDDEN_TYPE, predicate)
                 && !fact.startsWith(VERSION_OF, predicate)
-                && objectOf(fact).filter(object -> OwnedIri.parse(object).isEmpty()).isPresent();
+                && objectOf(fact)
+                        .filter(object -> OwnedIri.parse(object).isEmpty())
+                        .isPresent();
     }
 
     /** Returns the object of a statement, if it is an IRI. */

@@ -3,17 +3,14 @@ package io.tagbahn.semantics.internal.sparql;
 
 import static io.tagbahn.semantics.internal.sparql.ProviderQuery.PROVIDER;
 
-import java.util.stream.Collectors;
-import java.util.function.UnaryOperator;
-import java.util.function.Function;
-import java.util.Comparator;
 import io.tagbahn.semantics.internal.view.ViewGraph;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
@@ -122,28 +119,38 @@ final class OneSource extends ExprFunctionN {
             // The judged provider needs no condition, and what it only refers to has the facts of all hosts together.
             Set<Node> exempt = RivalPatterns.connected(own.isEmpty() ? Set.of() : Set.of(PROVIDER), patterns);
             ExprList conditions = new ExprList();
-            for (Node subject : patterns.stream().map(Triple::getSubject).distinct().toList()) {
+            for (Node subject :
+                    patterns.stream().map(Triple::getSubject).distinct().toList()) {
                 Set<Node> subjects = RivalPatterns.connected(
                         Set.of(subject),
-                        patterns.stream().filter(pattern -> reached.contains(pattern.getObject()) && !pattern.getObject().equals(PROVIDER)).toList());
+                        patterns.stream()
+                                .filter(pattern -> reached.contains(pattern.getObject())
+                                        && !pattern.getObject().equals(PROVIDER))
+                                .toList());
                 List<Expr> terms = patterns.stream()
                         .filter(pattern -> subjects.contains(pattern.getSubject()))
-                        .sorted(Comparator.comparing(pattern -> !pattern.getSubject().equals(subject)))
-                        .flatMap(pattern -> Stream.of(pattern.getSubject(), pattern.getPredicate(), pattern.getObject()))
+                        .sorted(Comparator.comparing(
+                                pattern -> !pattern.getSubject().equals(subject)))
+                        .flatMap(
+                                pattern -> Stream.of(pattern.getSubject(), pattern.getPredicate(), pattern.getObject()))
                         .map(ExprLib::nodeToExpr)
                         .toList();
                 if (terms.size() > 3 && !exempt.contains(subject)) {
                     conditions.add(new OneSource(new ExprList(terms), view, !reached.contains(subject)));
                 }
             }
-            UnaryOperator<Triple> open = pattern -> hasCopies && reached.contains(pattern.getSubject()) && pattern.getPredicate().isURI()
-                    ? Triple.create(pattern.getSubject(), ViewGraph.inAnyCopy(pattern.getPredicate()), pattern.getObject())
+            UnaryOperator<Triple> open = pattern -> hasCopies
+                            && reached.contains(pattern.getSubject())
+                            && pattern.getPredicate().isURI()
+                    ? Triple.create(
+                            pattern.getSubject(), ViewGraph.inAnyCopy(pattern.getPredicate()), pattern.getObject())
                     : pattern;
             return OpFilter.filterBy(
                     conditions,
                     join.apply(parts.stream()
                             .map(part -> part instanceof OpBGP
-                                    ? new OpBGP(BasicPattern.wrap(patternsOf(part).map(open).toList()))
+                                    ? new OpBGP(BasicPattern.wrap(
+                                            patternsOf(part).map(open).toList()))
                                     : part)
                             .toList()));
         }
@@ -151,7 +158,10 @@ final class OneSource extends ExprFunctionN {
         private static Stream<Triple> patternsOf(Op part) {
             return part instanceof OpBGP block
                     ? block.getPattern().getList().stream()
-                            .map(pattern -> Triple.create(pattern.getSubject(), ViewGraph.written(pattern.getPredicate()), pattern.getObject()))
+                            .map(pattern -> Triple.create(
+                                    pattern.getSubject(),
+                                    ViewGraph.written(pattern.getPredicate()),
+                                    pattern.getObject()))
                     : Stream.empty();
         }
     }

@@ -3,9 +3,7 @@ package io.tagbahn.semantics.internal.sparql;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.sparql.algebra.Op;
@@ -59,7 +57,9 @@ final class PatternParameters {
     }
 
     /** Returns those by which rows can be indexed for these values. */
-List<String> among(Binding values) {
- return occurrences.keySet().stream().filter(name -> values.contains(name)).toList();
+    List<String> among(Binding values) {
+        return occurrences.keySet().stream()
+                .filter(name -> values.contains(name))
+                .toList();
     }
 }

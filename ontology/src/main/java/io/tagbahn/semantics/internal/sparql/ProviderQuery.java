@@ -12,7 +12,6 @@ import io.tagbahn.semantics.internal.sparql.RowOrder.Group;
 import io.tagbahn.semantics.internal.sparql.RowOrder.Row;
 import io.tagbahn.semantics.internal.sparql.StoredRows.Collected;
 import io.tagbahn.semantics.internal.view.CanonicalTerms;
-import io.tagbahn.semantics.internal.view.Views;
 import io.tagbahn.text.Suggestions;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,18 +3,6 @@ package io.tagbahn.semantics.internal.sparql;
 
 import static io.tagbahn.semantics.internal.sparql.ProviderQuery.PROVIDER;
 
-import org.apache.jena.sparql.algebra.op.OpTable;
-import org.apache.jena.sparql.algebra.op.OpProject;
-import org.apache.jena.sparql.algebra.op.OpGroup;
-import org.apache.jena.sparql.algebra.op.OpFilter;
-import org.apache.jena.sparql.algebra.op.OpExtend;
-import org.apache.jena.sparql.algebra.op.Op1;
-import org.apache.jena.sparql.algebra.Transformer;
-import org.apache.jena.sparql.algebra.TransformCopy;
-import org.apache.jena.sparql.algebra.TableFactory;
-import org.apache.jena.sparql.algebra.Table;
-import org.apache.jena.graph.Triple;
-import java.util.function.Predicate;
 import io.tagbahn.semantics.internal.local.TripleCounts;
 import io.tagbahn.semantics.internal.view.HostView;
 import io.tagbahn.semantics.internal.view.ViewGraph;
@@ -24,11 +12,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
+import org.apache.jena.graph.Triple;
 import org.apache.jena.query.ARQ;
 import org.apache.jena.sparql.algebra.Algebra;
 import org.apache.jena.sparql.algebra.Op;
+import org.apache.jena.sparql.algebra.Table;
+import org.apache.jena.sparql.algebra.TableFactory;
+import org.apache.jena.sparql.algebra.TransformCopy;
+import org.apache.jena.sparql.algebra.Transformer;
+import org.apache.jena.sparql.algebra.op.Op1;
+import org.apache.jena.sparql.algebra.op.OpExtend;
+import org.apache.jena.sparql.algebra.op.OpFilter;
+import org.apache.jena.sparql.algebra.op.OpGroup;
+import org.apache.jena.sparql.algebra.op.OpProject;
+import org.apache.jena.sparql.algebra.op.OpTable;
 import org.apache.jena.sparql.core.DatasetGraphFactory;
 import org.apache.jena.sparql.engine.ExecutionContext;
 import org.apache.jena.sparql.engine.QueryIterator;
@@ -53,8 +53,9 @@ public final class QueriedGraph {
      * @param renamesTerms whether {@link Views#termFor} may change a term of the query
      * @param isDrained tests for the triples that the query compares, and of which no host can take calls
      */
-    public QueriedGraph(Graph graph, TripleCounts counts, Views views, boolean renamesTerms, Predicate<Triple> isDrained) {
- this.isDrained = isDrained;
+    public QueriedGraph(
+            Graph graph, TripleCounts counts, Views views, boolean renamesTerms, Predicate<Triple> isDrained) {
+        this.isDrained = isDrained;
         this.graph = graph;
         this.counts = counts;
         this.views = views;
@@ -81,7 +82,11 @@ public final class QueriedGraph {
         ViewGraph view = new ViewGraph(graph, views, linksToProviders, isDrained, budget::step);
         Op bound = views.hostViews().isEmpty()
                 ? Substitutions.bind(operation, values)
-                : withTotals(Substitutions.bind(OneSource.require(operation, view, views.hasParts()), values), values, view, budget);
+                : withTotals(
+                        Substitutions.bind(OneSource.require(operation, view, views.hasParts()), values),
+                        values,
+                        view,
+                        budget);
         Optional<Node> fixed = Optional.ofNullable(values.get(PROVIDER));
         if (fixed.map(name -> !views.commonProvidersOf(name).isEmpty()).orElse(true)) {
             Op common = views.hostViews().isEmpty() ? bound : JudgedRows.inCommonView(bound);
@@ -117,7 +122,8 @@ public final class QueriedGraph {
                 }
                 Table table = TableFactory.create(written.getVars());
                 new Plan(subquery, common, Long.MAX_VALUE, budget)
-                        .run(row -> table.addBinding(Binding.builder().addAll(row).build()));
+                        .run(row ->
+                                table.addBinding(Binding.builder().addAll(row).build()));
                 return OpTable.create(table);
             }
         };
@@ -131,10 +137,12 @@ public final class QueriedGraph {
         }
         return rows instanceof OpGroup group
                 && group.getGroupVars().getVars().stream().allMatch(values::contains)
-                && new QueryTerms(group).steps.stream()
-                        .allMatch(step -> views.withPart(step.getSubject()).isEmpty()
-                                && views.ofProvider(step.getSubject()).isEmpty()
-                                && views.ofProvider(step.getObject()).isEmpty());
+                && new QueryTerms(group)
+                        .steps.stream()
+                                .allMatch(step -> views.withPart(step.getSubject())
+                                                .isEmpty()
+                                        && views.ofProvider(step.getSubject()).isEmpty()
+                                        && views.ofProvider(step.getObject()).isEmpty());
     }
 
     /** An optimized operation, which can run in one view after another. */
@@ -173,7 +181,7 @@ public final class QueriedGraph {
 
         @Override
         public long triples(Node marked, Node object) {
- Node predicate = ViewGraph.written(marked);
+            Node predicate = ViewGraph.written(marked);
             if (predicate.equals(ViewGraph.JUDGED)) {
                 return judged;
             }
@@ -191,7 +199,7 @@ public final class QueriedGraph {
 
         @Override
         public long objects(Node marked) {
- Node predicate = ViewGraph.written(marked);
+            Node predicate = ViewGraph.written(marked);
             long objects = 0;
             for (Node property : views.synonyms().spellingsOf(predicate)) {
                 objects += counts.objects(property);

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.sparql.algebra.Op;
+import org.apache.jena.sparql.algebra.OpVisitorBase;
 import org.apache.jena.sparql.algebra.TransformCopy;
 import org.apache.jena.sparql.algebra.Transformer;
 import org.apache.jena.sparql.algebra.op.OpBGP;
@@ -24,7 +25,6 @@ import org.apache.jena.sparql.algebra.op.OpSequence;
 import org.apache.jena.sparql.algebra.op.OpSlice;
 import org.apache.jena.sparql.algebra.op.OpTable;
 import org.apache.jena.sparql.algebra.walker.Walker;
-import org.apache.jena.sparql.algebra.OpVisitorBase;
 import org.apache.jena.sparql.expr.ExprVar;
 import org.apache.jena.vocabulary.RDF;
 
@@ -98,7 +98,8 @@ final class RivalPatterns {
         do {
             known = connected.size();
             for (Triple pattern : patterns) {
-                if (connected.contains(pattern.getSubject()) && pattern.getObject().isVariable()) {
+                if (connected.contains(pattern.getSubject())
+                        && pattern.getObject().isVariable()) {
                     connected.add(pattern.getObject());
                 } else if (pattern.getObject().equals(PROVIDER) && connected.contains(PROVIDER)) {
                     connected.add(pattern.getSubject());
@@ -126,8 +127,10 @@ final class RivalPatterns {
 
     private static Stream<Triple> widen(List<Triple> steps) {
         return steps.stream()
-                .filter(step -> step.getSubject().isVariable() && step.getPredicate().isURI())
-                .filter(step -> step.getObject().isVariable() || step.getPredicate().equals(RDF.Nodes.type))
+                .filter(step ->
+                        step.getSubject().isVariable() && step.getPredicate().isURI())
+                .filter(step ->
+                        step.getObject().isVariable() || step.getPredicate().equals(RDF.Nodes.type))
                 .map(step -> Triple.create(
                         Node.ANY, step.getPredicate(), step.getObject().isVariable() ? Node.ANY : step.getObject()));
     }

@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.jena.atlas.iterator.Iter;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
@@ -57,8 +56,9 @@ public final class ViewGraph extends GraphBase implements GraphView {
      * @param isDrained tests for the stored triples that no view shows, because their hosts are no rivals
      * @param meter runs for each search, triple and followed edge, because a query can read for a long time without producing a row
      */
-    public ViewGraph(Graph stored, Views views, Set<Node> linksToProviders, Predicate<Triple> isDrained, Runnable meter) {
- this.isDrained = isDrained;
+    public ViewGraph(
+            Graph stored, Views views, Set<Node> linksToProviders, Predicate<Triple> isDrained, Runnable meter) {
+        this.isDrained = isDrained;
         this.stored = TransitiveGraph.metered(stored, meter);
         this.views = views;
         this.synonyms = views.synonyms();
@@ -83,7 +83,9 @@ public final class ViewGraph extends GraphBase implements GraphView {
 
     /** Undoes {@link #inAnyCopy}. */
     public static Node written(Node predicate) {
-        return isInAnyCopy(predicate) ? NodeFactory.createURI(predicate.getURI().substring(IN_ANY_COPY.length())) : predicate;
+        return isInAnyCopy(predicate)
+                ? NodeFactory.createURI(predicate.getURI().substring(IN_ANY_COPY.length()))
+                : predicate;
     }
 
     private static boolean isInAnyCopy(Node predicate) {
@@ -112,7 +114,9 @@ public final class ViewGraph extends GraphBase implements GraphView {
             return findIn(own, pattern);
         }
         return findIn(
-                        view != null && own.containsKey(view.name()) ? Map.of(view.name(), own.get(view.name())) : Map.of(),
+                        view != null && own.containsKey(view.name())
+                                ? Map.of(view.name(), own.get(view.name()))
+                                : Map.of(),
                         Triple.create(pattern.getSubject(), written(predicate), pattern.getObject()))
                 .mapWith(triple -> Triple.create(triple.getSubject(), predicate, triple.getObject()));
     }
@@ -126,7 +130,8 @@ public final class ViewGraph extends GraphBase implements GraphView {
             return stated(own, subject, predicate, object);
         }
         Iterator<Triple> toOriginals = object.isConcrete()
-                ? Iter.flatMap(views.originalOf(object).stream().iterator(), name -> stated(own, subject, predicate, name))
+                ? Iter.flatMap(
+                        views.originalOf(object).stream().iterator(), name -> stated(own, subject, predicate, name))
                 : stated(own, subject, predicate, object);
         Iterator<Triple> toVersions = Iter.flatMap(
                 toOriginals,
@@ -178,7 +183,10 @@ public final class ViewGraph extends GraphBase implements GraphView {
     public boolean holdTogether(Node subject, boolean mayBePart, Supplier<List<Triple>> matches) {
         List<HostView> sources = views.ofProvider(subject);
         boolean isProvider = !sources.isEmpty();
-        if (view != null && (isProvider ? subject.equals(view.name()) : mayBePart && view.own().containsKey(subject))) {
+        if (view != null
+                && (isProvider
+                        ? subject.equals(view.name())
+                        : mayBePart && view.own().containsKey(subject))) {
             return holdIn(List.of(view), matches.get());
         } else if (isProvider) {
             return holdIn(sources, matches.get());
@@ -187,13 +195,17 @@ public final class ViewGraph extends GraphBase implements GraphView {
         // A statement that no copy shows comes from a host that is no provider of the query.
         return !mayBePart
                 || copies.size() < 2
-                || holdIn(copies, matches.get().stream().filter(match -> holdIn(copies, List.of(match))).toList());
+                || holdIn(
+                        copies,
+                        matches.get().stream()
+                                .filter(match -> holdIn(copies, List.of(match)))
+                                .toList());
     }
 
     private boolean holdIn(List<HostView> sources, List<Triple> matches) {
         return sources.stream()
                 .anyMatch(source -> matches.stream()
-.allMatch(match -> findIn(source.own(), match).hasNext()));
+                        .allMatch(match -> findIn(source.own(), match).hasNext()));
     }
 
     /** Returns whether a triple about an original IRI counts although the hosts have statements of their own about it. */
@@ -222,7 +234,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
         private @Nullable Triple next;
 
         Search(Map<Node, HostView.Own> own, Node subject, Node predicate, Node object) {
- this.own = own;
+            this.own = own;
             this.subject = subject;
             this.predicate = predicate;
             this.object = object;
@@ -299,7 +311,10 @@ public final class ViewGraph extends GraphBase implements GraphView {
             boolean isLinkToOriginal =
                     from.equals(to) && link.equals(VERSION_OF) && views.isVersion(triple.getSubject());
             if (isLinkToOriginal
-                    || views.isTwin(triple.getSubject()) || views.isTwin(triple.getObject()) || isDrained.test(triple) || isOtherVersion(triple.getObject(), to)
+                    || views.isTwin(triple.getSubject())
+                    || views.isTwin(triple.getObject())
+                    || isDrained.test(triple)
+                    || isOtherVersion(triple.getObject(), to)
                     || (!areCandidatesOwn && !counts(triple, from, link))) {
                 return null;
             }

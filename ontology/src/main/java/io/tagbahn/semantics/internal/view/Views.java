@@ -41,8 +41,9 @@ public final class Views {
             Optional<Versions> kept,
             List<HostView> hostViews,
             Set<Node> judgedApart,
-            Map<Node, Node> namesOfCopies, Set<Node> twins) {
- this.twins = twins;
+            Map<Node, Node> namesOfCopies,
+            Set<Node> twins) {
+        this.twins = twins;
         this.versions = versions;
         this.kept = kept;
         this.hostViews = hostViews;
@@ -54,7 +55,8 @@ public final class Views {
             byProvider.computeIfAbsent(view.name(), _ -> new ArrayList<>(2)).add(view);
             view.own().keySet().stream()
                     .filter(resource -> !resource.equals(view.name()))
-                    .forEach(part -> byPart.computeIfAbsent(part, _ -> new ArrayList<>(2)).add(view));
+                    .forEach(part -> byPart.computeIfAbsent(part, _ -> new ArrayList<>(2))
+                            .add(view));
         }
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import java.util.function.Predicate;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Match;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -70,7 +70,10 @@ record FactHosts(Set<String> statements, Map<String, MatchResult> providers, Set
      * @param leaving the hosts that are still listed only until the answers no longer need them
      */
     static Disputes disputes(
-            Collection<FactHosts> all, FactGraph graph, Function<String, Optional<List<Instance>>> hostsOf, Set<InstanceId> leaving) {
+            Collection<FactHosts> all,
+            FactGraph graph,
+            Function<String, Optional<List<Instance>>> hostsOf,
+            Set<InstanceId> leaving) {
         Map<String, Set<InstanceId>> byStatement = new HashMap<>();
         Map<String, Set<InstanceId>> byProvider = new HashMap<>();
         Set<String> drained = new HashSet<>();
@@ -91,7 +94,9 @@ record FactHosts(Set<String> statements, Map<String, MatchResult> providers, Set
             });
             for (String source : each.compared) {
                 MatchResult tags = each.providers.get(source);
-                if (tags == null ? isDrained.test(source) : tags.matches().stream().map(Match::tag).allMatch(isDrained)) {
+                if (tags == null
+                        ? isDrained.test(source)
+                        : tags.matches().stream().map(Match::tag).allMatch(isDrained)) {
                     drained.add(source);
                 }
             }

@@ -185,7 +185,8 @@ final class NamespaceIndex {
                     : FactHosts.disputes(
                             facts,
                             graph.orElseThrow(),
-                            tag -> Optional.of(hosts.instances().getOrDefault(tag, List.of())), Set.of());
+                            tag -> Optional.of(hosts.instances().getOrDefault(tag, List.of())),
+                            Set.of());
         }
 
         private CompletableFuture<Void> selectAmong(Disputes disputes) {

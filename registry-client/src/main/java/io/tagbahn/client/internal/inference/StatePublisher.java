@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.model.InstanceId;
 import io.tagbahn.client.internal.cache.MissingHosts.Finding;
 import io.tagbahn.client.internal.inference.ProviderState.Hosts;
 import io.tagbahn.client.internal.inference.ProviderState.Status;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Match;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.Disputes;
@@ -105,14 +105,15 @@ final class StatePublisher {
         /** Returns the graph in which the statements count as these hosts decide. */
         ReasonerRuns.Graph graphFor(PersistentMap<String, Hosts> hosts, Set<InstanceId> leaving) {
             if (!hosts.equals(judgedHosts) || !leaving.equals(judgedLeaving)) {
- judgedLeaving = leaving;
+                judgedLeaving = leaving;
                 judgedHosts = hosts;
                 Disputes found = FactHosts.disputes(
                         factHosts.values(),
                         graph.facts(),
                         tag -> Optional.of(hosts.getOrDefault(tag, Hosts.UNKNOWN))
                                 .filter(listed -> listed.status() != Status.UNKNOWN)
-                                .map(listed -> listed.found().instances()), leaving);
+                                .map(listed -> listed.found().instances()),
+                        leaving);
                 if (!found.equals(judged.facts().disputes())) {
                     boolean isPublished =
                             state.filter(known -> known.graph().equals(judged)).isPresent();
@@ -327,7 +328,8 @@ final class StatePublisher {
             lag.lacksChange(next.sinceNanos);
         }
         Set<InstanceId> leaving = changes.leaving(lag);
-        ReasonerRuns.Graph latest = stage.factHosts.isEmpty() ? stage.judged : stage.graphFor(watches.snapshot(), leaving);
+        ReasonerRuns.Graph latest =
+                stage.factHosts.isEmpty() ? stage.judged : stage.graphFor(watches.snapshot(), leaving);
         changes.dropDeparted(lag, followed.stream().anyMatch(selector -> selector.isBehind(latest)));
         PersistentMap<String, Hosts> hosts = watches.snapshot();
         Set<String> ready = queries.keySet().stream()

@@ -122,8 +122,8 @@ final class DrawnMarket {
 
     Host host(int port) {
         if (random.nextInt(5) == 0) {
- return new DrawnRivals(random).auditor(port);
-}
+            return new DrawnRivals(random).auditor(port);
+        }
         String provider = provider();
         int kind = random.nextInt(8);
         boolean isDescribed = kind < 5;
@@ -253,8 +253,8 @@ final class DrawnMarket {
             return conditionOnValues().replaceAll("(?<=\\?[xy])#", Integer.toString(part));
         }
         if (random.nextInt(4) == 0) {
- return new DrawnRivals(random).condition().replace("#", Integer.toString(part));
-}
+            return new DrawnRivals(random).condition().replace("#", Integer.toString(part));
+        }
         return pick(
                         "FILTER NOT EXISTS { ?provider :suspended true }",
                         "MINUS { ?provider :suspended true }",

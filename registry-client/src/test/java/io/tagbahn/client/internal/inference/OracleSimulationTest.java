@@ -113,8 +113,11 @@ final class OracleSimulationTest {
         RegistryIndex index = inference.newIndex();
         for (int step = 0; step < STEPS; step++) {
             verdicts = market.oracle()
-                    .judge(hosts.values().stream()
-                            .map(DrawnMarket.Host::written).toList(), drained);
+                    .judge(
+                            hosts.values().stream()
+                                    .map(DrawnMarket.Host::written)
+                                    .toList(),
+                            drained);
             checkCopy();
             for (Asked asked : followed.keySet()) {
                 check(

@@ -222,7 +222,8 @@ final class RivalsTest {
         register(2, describe(":acme a :payment ; :fee 9 ; :days 1 ."));
         register(3, fact(":acme :auditedBy :audit"));
 
-        assertThat(answer(inference.follow(selector("{ ?provider :fee 1 ; :days 1 ; :auditedBy [] }"))).diagnostics())
+        assertThat(answer(inference.follow(selector("{ ?provider :fee 1 ; :days 1 ; :auditedBy [] }")))
+                        .diagnostics())
                 .singleElement()
                 .asString()
                 .contains("several versions");
