@@ -133,7 +133,7 @@ public final class Inference {
         SparqlSelector cheapest = SparqlSelector.read(shop.resolve("cheapest.rq")).withTurtle("currency", ":EUR");
         expect(copy.select(cheapest.with("days", 2)), "acme");
         expect(copy.select(cheapest.with("days", 0)));
-        // The description has 0.25, and literals match by value.
+        // The description has 0.25, and equal values are one term.
         expect(copy.select(cheapest.with("days", 2).withTurtle("fee", "0.250")), "acme");
 
         // This query has the functions and operations that the client replaces with bounded ones.

@@ -93,7 +93,7 @@ final class ProviderRowTest {
                         .entrySet()))
                 .containsExactly(
                         Map.entry("provider", new Iri("urn:trip:alpha")),
-                        Map.entry("fee", Literal.of("1.0", new Iri("http://www.w3.org/2001/XMLSchema#decimal"))),
+                        Map.entry("fee", Literal.of("1", new Iri("http://www.w3.org/2001/XMLSchema#integer"))),
                         Map.entry("note", Literal.inLanguage("two\nlines # row", "en")),
                         Map.entry("user", Literal.of("secret-user")));
         try (SemanticCopy copy = SemanticCopy.of(registry, Reasoning.rdfs().withTags())) {
@@ -102,7 +102,7 @@ final class ProviderRowTest {
                 SparqlSelector values = forParty(OFFERS, 1 + i % 4).with("user", "user-" + i / 3);
                 SemanticAnswer answer = copy.select(values);
 
-                assertThat(texts(answer, "fee")).isEqualTo(i % 4 < 2 ? List.of("1.0", "3.0") : List.of("3.0", "5.0"));
+                assertThat(texts(answer, "fee")).isEqualTo(i % 4 < 2 ? List.of("1", "3") : List.of("3", "5"));
                 assertThat(texts(answer, "user")).containsOnly("user-" + i / 3);
                 assertThat(answer.rows()).isEqualTo(index.select(values).rows());
             }
@@ -144,7 +144,7 @@ final class ProviderRowTest {
         RegistryClientConfig config =
                 TestClients.patient(node).withKept(KeptConfig.defaults().withFile(file));
         List<Object> live = observe(config);
-        assertThat(live.toString()).contains("fee=1.0", "fee=3.0", "two%0Alines", "user=secret-user");
+        assertThat(live.toString()).contains("fee=1&", "fee=3&", "two%0Alines", "user=secret-user");
         assertThat(Files.readString(file, ISO_8859_1)).doesNotContainIgnoringCase("secret-user");
 
         node.close();

@@ -253,11 +253,11 @@ final class RequestValuesTest {
         Registration alpha = startWithThreeSuppliers();
         assertThat(rowOf(get("/quote?region=eu&party=2"))).isEqualTo("provider=urn%3Atrip%3Aalpha&fee=1.5");
         assertThat(get("/all?region=eu&party=2").body()).isEqualTo("""
-                {"rows":[{"provider":"urn:trip:alpha","fee":"1.5"},{"provider":"urn:trip:beta","fee":"2.0"}]}
+                {"rows":[{"provider":"urn:trip:alpha","fee":"1.5"},{"provider":"urn:trip:beta","fee":"2"}]}
                 """);
         assertThat(post("/all?region=eu&party=2").join().statusCode()).isEqualTo(405);
         assertThat(get("/all?region=mars&party=2").body()).isEqualTo("{\"rows\":[]}\n");
-        assertThat(rowOf(get("/book?provider=urn:trip:gamma"))).isEqualTo("provider=urn%3Atrip%3Agamma&fee=3.0");
+        assertThat(rowOf(get("/book?provider=urn:trip:gamma"))).isEqualTo("provider=urn%3Atrip%3Agamma&fee=3");
 
         alpha.updateTags(facts("alpha", ":region :eu ; :fee 1.75 ; :seats 4"));
         await().until(() -> rowOf(get("/quote?region=eu&party=2")).endsWith("alpha&fee=1.75"));
@@ -268,7 +268,7 @@ final class RequestValuesTest {
         for (int i = 0; i < 50; i++) {
             HttpResponse<String> response =
                     post("/quote?region=eu&party=1." + i).join();
-            assertThat(response.body() + " " + rowOf(response)).isEqualTo("beta provider=urn%3Atrip%3Abeta&fee=2.0");
+            assertThat(response.body() + " " + rowOf(response)).isEqualTo("beta provider=urn%3Atrip%3Abeta&fee=2");
         }
         assertThat(get("/book?provider=urn:trip:alpha").statusCode()).isIn(502, 503);
     }
