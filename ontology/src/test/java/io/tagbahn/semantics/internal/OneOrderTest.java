@@ -145,6 +145,20 @@ class OneOrderTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            '0.5' '0.25' '1.2.3'       | true
+            '0.50' '0.25' '1.2.3'      | false
+            '1.9' '2.0.1'              | false
+            '1.9' '1.10' '2.0.1' '2.1.0' | false
+            """)
+    void oneVersionThatReordersTheOthersGetsAWarning(String values, boolean isWarned) {
+        assertThat(TestFacts.select(graphOf(values), "{ ?provider :x ?x } ORDER BY ?x")
+                        .diagnostics())
+                .hasSize(isWarned ? 1 : 0)
+                .allSatisfy(text -> assertThat(text).contains("#c', the sort key ?x has two dots"));
+    }
+
+    @ParameterizedTest
     @CsvSource({"1, b a", "2, a c b"})
     void storedRowsRankAsVersionsOnlyIfTheSelectedRowsHaveOne(int last, String expected) {
         SparqlSelector selector = SparqlSelector.parse(RandomComparisons.PREFIXES

@@ -18,17 +18,22 @@ final class RandomComparisons {
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$[A-Z]+");
 
-    /** Each list has values that ARQ compares with each other. Some of them tie, and some have no total order. */
+    /** Each list has values that compare with each other. Some of them tie. */
     private static final List<List<String>> KINDS = List.of(
             List.of("0", "1", "2", "3", "-1"),
             List.of("1", "1.0", "1e0", "0.5", "2", "2.5e0", "0", "-0e0"),
             List.of("0.1", "1e-1", "'0.1'^^xsd:float", "0.10000000000000000001", "0.09999999999999999999", "1"),
             List.of("'9.00'", "9.0", "'10'", "'2'", "2", "0.25", "'1.2.3'"),
+            List.of("'1.9'", "'1.10'", "'1.9.0'", "'1.9.1'", "'2.0.0-rc1'", "2"),
             List.of("'a'", "'b'", "'B'", "''", "'10'"),
             List.of("'a'@en", "'a'@de", "'b'@en", "'a'", "'a'^^xsd:token"),
             List.of("true", "false"),
             List.of(":eur", ":usd", ":unknown"),
-            List.of("'2030-01-01'^^xsd:date", "'2030-01-02'^^xsd:date", "'2031-01-01'^^xsd:date"),
+            List.of(
+                    "'2030-01-01'^^xsd:date",
+                    "'2030-01-02'^^xsd:date",
+                    "'2031-01-01'^^xsd:date",
+                    "'2030-01-01T12:00:00'^^xsd:dateTime"),
             List.of(
                     "'2030-01-01T12:00:00Z'^^xsd:dateTime",
                     "'2030-01-01T13:00:00+01:00'^^xsd:dateTime",

@@ -350,10 +350,10 @@ public final class ProviderQuery {
             groupOf(row, byKey, StringValues::parse)
                     .add(new Row(provider, List.of(), columnsOf(row, List.of(), term -> term)));
         });
-        List<Group> groups = order.sort(List.copyOf(byKey.values()));
+        List<Group> groups = RowOrder.withVersions(List.copyOf(byKey.values()));
         order.warnings(groups).forEach(warnings);
         budget.mismatches.diagnostic().ifPresent(warnings);
-        return RowOrder.ranks(groups, row -> true);
+        return RowOrder.ranks(order.sort(groups), row -> true);
     }
 
     /** Returns the variables that only the outer filter compares. The result of {@link #store} serves all of their values. */

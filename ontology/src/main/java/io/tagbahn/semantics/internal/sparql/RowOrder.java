@@ -115,14 +115,20 @@ final class RowOrder {
         });
     }
 
-    /** Sorts the groups by their keys, merges those that tie, and sorts the rows of each by their providers. */
-    List<Group> sort(List<Group> groups) {
+    /** Reads the keys that have versions as such. The result is ready for {@link #warnings}, and then for {@link #sort}. */
+    static List<Group> withVersions(List<Group> groups) {
         UnaryOperator<List<SortKey>> ranked =
                 rankingOf(groups, Group::key, group -> group.rows().size());
+        return groups.stream()
+                .map(group -> new Group(ranked.apply(group.key()), group.rows()))
+                .toList();
+    }
+
+    /** Sorts the groups by their keys, merges those that tie, and sorts the rows of each by their providers. */
+    List<Group> sort(List<Group> groups) {
         Map<List<SortKey>, Group> sorted = new TreeMap<>(byKeys);
         for (Group group : groups) {
-            List<SortKey> key = ranked.apply(group.key());
-            sorted.merge(key, new Group(key, group.rows()), (first, next) -> {
+            sorted.merge(group.key(), group, (first, next) -> {
                 first.rows().addAll(next.rows());
                 return first;
             });

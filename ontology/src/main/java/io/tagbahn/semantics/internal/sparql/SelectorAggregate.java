@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.sparql;
 
-import java.util.Objects;
 import org.apache.jena.graph.Node;
 import org.apache.jena.sparql.engine.binding.Binding;
 import org.apache.jena.sparql.expr.Expr;
@@ -114,6 +113,6 @@ final class SelectorAggregate extends AggregatorBase {
 
     @Override
     public int hashCode() {
-        return Objects.hash(standard);
+        return standard.hashCode();
     }
 }

@@ -129,7 +129,7 @@ record SortKey(
      * that, so that one provider's "1.299.00" cannot turn all fees into versions.
      */
     int versionVote() {
-        if (tier == Tier.STRING && value != null && value.isString()) {
+        if (value != null && value.isString()) {
             return DottedVersion.isCertain(value.getString()) ? 1 : 0;
         }
         return value != null && value.isNumber() ? -1 : 0;

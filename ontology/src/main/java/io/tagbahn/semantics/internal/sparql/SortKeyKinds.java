@@ -58,7 +58,36 @@ final class SortKeyKinds {
                                             .orElse("")
                                     + ", so the row is not ranked by value; correct the facts, or add a FILTER such as isNumeric"));
         }
+        if (expected.equals(Optional.of(VERSION))) {
+            loneVersion(text, key, groups).ifPresent(warnings::add);
+        }
         return warnings;
+    }
+
+    /** Nothing tells the fees "0.5", "0.25" and a mistaken "1.2.3" from versions, so an order that depends on one value gets a warning. */
+    private static Optional<Diagnostic> loneVersion(String text, int key, List<Group> groups) {
+        List<String> providers = groups.stream()
+                .filter(group -> group.key().get(key).versionVote() > 0)
+                .flatMap(group -> group.rows().stream())
+                .map(row -> nameOf(row.provider().toString()))
+                .distinct()
+                .toList();
+        Comparator<SortKey> ascending = (one, other) -> one.compare(other, /* isDescending= */ false);
+        List<SortKey> numbers = groups.stream()
+                .flatMap(group -> Stream.ofNullable(group.key().get(key).value()))
+                .map(SortKey::of)
+                .filter(value -> value.tier() == SortKey.Tier.NUMBER)
+                .sorted(ascending.thenComparing(SortKey::asVersion, ascending))
+                .map(SortKey::asVersion)
+                .toList();
+        if (providers.size() > 1
+                || numbers.equals(numbers.stream().sorted(ascending).toList())) {
+            return Optional.empty();
+        }
+        return Optional.of(aboutRow(
+                providers.getFirst(),
+                "the sort key " + text + " has two dots, so the others' values rank as versions, with 1.10 after 1.9;"
+                        + " if they are amounts, correct the facts or sort by xsd:decimal(?x)"));
     }
 
     /** Names the provider only as the place of a problem, because a row can have the values of others. */

@@ -68,7 +68,7 @@ public final class StoredRows {
         collected.forEach((key, bucket) -> {
             List<Group> unsorted = List.copyOf(bucket.groups.values());
             boolean isStable = order.isStable(unsorted);
-            List<Group> groups = isStable ? order.sort(unsorted) : unsorted;
+            List<Group> groups = isStable ? order.sort(RowOrder.withVersions(unsorted)) : unsorted;
             boolean hasWarnings = !order.warnings(groups).isEmpty();
             buckets.put(key, new Bucket(groups, bucket.mismatched, bucket.rows, isStable, hasWarnings));
         });
@@ -112,8 +112,8 @@ public final class StoredRows {
                 wanted.add(new Group(group.key(), rows));
             }
         }
-        List<Group> sorted = bucket.isSorted ? wanted : order.sort(wanted);
-        order.warnings(sorted).forEach(warnings);
-        return RowOrder.ranks(sorted, row -> true);
+        List<Group> ranked = RowOrder.withVersions(wanted);
+        order.warnings(ranked).forEach(warnings);
+        return RowOrder.ranks(bucket.isSorted ? ranked : order.sort(ranked), row -> true);
     }
 }
