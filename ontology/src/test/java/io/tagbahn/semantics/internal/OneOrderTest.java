@@ -23,7 +23,7 @@ class OneOrderTest {
 
     /** The providers are named a, b, c and so on. */
     private static FactGraph graphOf(String values) {
-        String[] each = values.split(" +");
+        String[] each = values.split(" +", -1);
         return TestFacts.graphOf(IntStream.range(0, each.length)
                 .mapToObj(i -> ":%c a :card ; :x %s ; :position %d .".formatted('a' + i, each[i], i))
                 .toList());

@@ -32,6 +32,9 @@ public final class CanonicalTerms {
     private static final Pattern ZONE = Pattern.compile("(?:Z|[+-]\\d\\d:\\d\\d)$");
     private static final Pattern UTC = Pattern.compile("(?:Z|[+-]00:00)$");
 
+    /** Spares a caller that binds an {@code Instant} for each call from converting it twice. */
+    private static final Pattern CANONICAL_TIME = Pattern.compile("[-\\d]++T(?!24)[:\\d]++(?:\\.\\d*[1-9])?Z");
+
     private CanonicalTerms() {}
 
     /** Returns a consumer that passes each triple on with a canonical object. It is not thread-safe. */
@@ -81,7 +84,12 @@ public final class CanonicalTerms {
             }
             case "boolean" -> typed(value.toString(), XSDDatatype.XSDboolean);
             case "dateTime", "dateTimeStamp" ->
-                typed(Literal.of(withZone(text), DATE_TIME).lexical(), XSDDatatype.XSDdateTime);
+                type.equals("dateTime")
+                                && CANONICAL_TIME
+                                        .matcher(literal.getLiteralLexicalForm())
+                                        .matches()
+                        ? literal
+                        : typed(Literal.of(withZone(text), DATE_TIME).lexical(), XSDDatatype.XSDdateTime);
             case "date", "gYear", "gYearMonth", "gMonth", "gMonthDay", "gDay" ->
                 NodeFactory.createLiteralDT(UTC.matcher(text).replaceFirst(""), literal.getLiteralDatatype());
             case "time" -> typed(inUtc(OffsetTime.parse(withZone(text))), XSDDatatype.XSDtime);
