@@ -83,6 +83,7 @@ class EqualValuesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             { ?provider :size ?size } { BIND (0.5 * 4 AS ?size) }
+            { ?provider :size 2 ; :half ?half } { :a :half ?x BIND (?x * 0.25 * 4 AS ?half) }
             { ?provider :size ?size } { :a :half ?half BIND (xsd:double(?half) * 4 AS ?size) }
             { ?provider :size ?size } { SELECT (SUM(?part) AS ?size) { VALUES ?part { 0.5 1.5 } } }
             { ?provider :size ?size } { SELECT ?size { :a :half ?half } GROUP BY (?half * 4 AS ?size) }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.sparql;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -58,8 +59,8 @@ final class PatternParameters {
 
     /** Returns those by which rows can be indexed for these values. */
     List<String> among(Binding values) {
-        return occurrences.keySet().stream()
-                .filter(name -> values.contains(name))
-                .toList();
+        List<String> indexed = new ArrayList<>(occurrences.keySet());
+        indexed.removeIf(name -> !values.contains(name));
+        return List.copyOf(indexed);
     }
 }

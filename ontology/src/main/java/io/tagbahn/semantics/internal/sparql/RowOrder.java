@@ -10,6 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -17,7 +20,7 @@ import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.apache.jena.atlas.iterator.Iter;
+import java.util.stream.Stream;
 import org.apache.jena.graph.Node;
 import org.apache.jena.query.Query;
 import org.apache.jena.query.SortCondition;
@@ -117,11 +120,11 @@ final class RowOrder {
 
     /** Reads the keys that have versions as such. The result is ready for {@link #warnings}, and then for {@link #sort}. */
     static List<Group> withVersions(List<Group> groups) {
-        UnaryOperator<List<SortKey>> ranked =
-                rankingOf(groups, Group::key, group -> group.rows().size());
-        return groups.stream()
-                .map(group -> new Group(ranked.apply(group.key()), group.rows()))
-                .toList();
+        return rankingOf(groups, Group::key, group -> group.rows().size())
+                .map(ranked -> groups.stream()
+                        .map(group -> new Group(ranked.apply(group.key()), group.rows()))
+                        .toList())
+                .orElse(groups);
     }
 
     /** Sorts the groups by their keys, merges those that tie, and sorts the rows of each by their providers. */
@@ -185,19 +188,17 @@ final class RowOrder {
             }
             keyed.add(new Keyed(key, row));
         }
-        UnaryOperator<List<SortKey>> ranked = rankingOf(keyed, Keyed::key, _ -> 1);
-        Map<List<SortKey>, List<Binding>> sorted = new TreeMap<>(comparatorOf(conditions));
-        keyed.forEach(each -> sorted.computeIfAbsent(ranked.apply(each.key), _ -> new ArrayList<>(1))
-                .add(each.row));
-        return Iter.flatMap(
-                sorted.values().iterator(),
-                tied -> tied.stream()
-                        .sorted(BindingComparator::compareBindingsSyntactic)
-                        .iterator());
+        rankingOf(keyed, Keyed::key, _ -> 1)
+                .ifPresent(ranked -> keyed.replaceAll(each -> new Keyed(ranked.apply(each.key), each.row)));
+        // A heap sorts only as many rows as a LIMIT asks for.
+        Queue<Keyed> heap = new PriorityQueue<>(Comparator.comparing(Keyed::key, comparatorOf(conditions))
+                .thenComparing(Keyed::row, BindingComparator::compareBindingsSyntactic));
+        heap.addAll(keyed);
+        return Stream.generate(heap::remove).limit(keyed.size()).map(Keyed::row).iterator();
     }
 
-    /** Returns a function that reads a key as a version where the rows {@linkplain SortKey#versionVote vote} for that. */
-    private static <T> UnaryOperator<List<SortKey>> rankingOf(
+    /** Returns a function that reads a key as a version where the rows {@linkplain SortKey#versionVote vote} for that, if they do for any. */
+    private static <T> Optional<UnaryOperator<List<SortKey>>> rankingOf(
             List<T> all, Function<T, List<SortKey>> keyOf, ToIntFunction<T> rows) {
         long[] votes = new long[all.isEmpty() ? 0 : keyOf.apply(all.getFirst()).size()];
         for (T each : all) {
@@ -206,10 +207,10 @@ final class RowOrder {
             }
         }
         return LongStream.of(votes).noneMatch(sum -> sum > 0)
-                ? UnaryOperator.identity()
-                : key -> IntStream.range(0, votes.length)
+                ? Optional.empty()
+                : Optional.of(key -> IntStream.range(0, votes.length)
                         .mapToObj(i -> votes[i] > 0 ? key.get(i).asVersion() : key.get(i))
-                        .toList();
+                        .toList());
     }
 
     private static Comparator<List<SortKey>> comparatorOf(List<SortCondition> conditions) {

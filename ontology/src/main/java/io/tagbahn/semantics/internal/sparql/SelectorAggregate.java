@@ -76,7 +76,7 @@ final class SelectorAggregate extends AggregatorBase {
             if (value != null) {
                 SortKey key = SortKey.of(value);
                 best = better(key, best);
-                bestVersion = better(key.asVersion(), bestVersion);
+                bestVersion = value.isString() ? better(key.asVersion(), bestVersion) : bestVersion;
                 versionVotes += key.versionVote();
             }
         }

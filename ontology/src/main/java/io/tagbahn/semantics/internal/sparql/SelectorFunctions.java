@@ -51,10 +51,18 @@ final class SelectorFunctions {
     static Expr asTerm(Expr expression) {
         return expression.isVariable() && Var.isNamedVar(expression.asVar())
                 ? expression
-                : new Converted(expression, value -> {
-                    Node term = CanonicalTerms.of(value.asNode());
-                    return term.equals(value.asNode()) ? value : NodeValue.makeNode(term);
-                });
+                : new Converted(expression, SelectorFunctions::canonical);
+    }
+
+    /** ARQ spells a computed number canonically, unless it is a whole decimal. Knowing that saves parsing it again. */
+    private static NodeValue canonical(NodeValue value) {
+        if (value.isDecimal() && !value.hasNode()) {
+            boolean isWhole = !value.isInteger()
+                    && value.getDecimal().stripTrailingZeros().scale() <= 0;
+            return isWhole ? NodeValue.makeInteger(value.getDecimal().toBigInteger()) : value;
+        }
+        Node term = CanonicalTerms.of(value.asNode());
+        return term.equals(value.asNode()) ? value : NodeValue.makeNode(term);
     }
 
     private static final class Converted extends ExprFunction1 {

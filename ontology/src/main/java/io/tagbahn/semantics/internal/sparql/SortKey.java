@@ -75,9 +75,12 @@ record SortKey(
             return Double.isNaN(real)
                     ? new SortKey(Tier.FAILED, null, null, value)
                     : new SortKey(Tier.NUMBER, decimalOf(value, real), null, value);
-        } else if (value.hasDateTime() && value.getDateTime().getEon() == null) {
+        } else if (value.hasDateTime()) {
+            XMLGregorianCalendar date = value.getDateTime();
             Tier tier = value.isDate() || value.isDateTime() ? Tier.DATE : Tier.CALENDAR;
-            return new SortKey(tier, epochSecondsOf(value.getDateTime()), null, value);
+            return date.getEon() == null
+                    ? new SortKey(tier, epochSecondsOf(date), null, value)
+                    : new SortKey(Tier.UNCOMMON, null, null, value);
         } else if (value.isDuration()) {
             return new SortKey(Tier.DURATION, secondsOf(value), null, value);
         }
@@ -137,9 +140,7 @@ record SortKey(
 
     /** Returns the key that the value has among versions. */
     SortKey asVersion() {
-        DottedVersion parts = value != null && (value.isString() || value.isNumber())
-                ? DottedVersion.parse(value.asNode().getLiteralLexicalForm())
-                : null;
+        DottedVersion parts = value != null && value.isString() ? DottedVersion.parse(value.getString()) : null;
         return parts == null ? this : new SortKey(Tier.VERSION, null, parts, value);
     }
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.jena.sparql.expr.NodeValue;
 
 /** Notices that a sort key has failed for a provider, or has several kinds of value. */
 final class SortKeyKinds {
@@ -75,6 +76,7 @@ final class SortKeyKinds {
         Comparator<SortKey> ascending = (one, other) -> one.compare(other, /* isDescending= */ false);
         List<SortKey> numbers = groups.stream()
                 .flatMap(group -> Stream.ofNullable(group.key().get(key).value()))
+                .filter(NodeValue::isString)
                 .map(SortKey::of)
                 .filter(value -> value.tier() == SortKey.Tier.NUMBER)
                 .sorted(ascending.thenComparing(SortKey::asVersion, ascending))

@@ -27,7 +27,10 @@ final class ValueOrder {
     private ValueOrder() {}
 
     static boolean spellsDecimal(String text) {
-        return text.length() <= NUMBER_CHARS_MAX && DECIMAL.matcher(text).matches();
+        return !text.isEmpty()
+                && text.charAt(0) <= '9'
+                && text.length() <= NUMBER_CHARS_MAX
+                && DECIMAL.matcher(text).matches();
     }
 
     /** Returns the number that a string spells, and any other value as it is. */
@@ -43,7 +46,9 @@ final class ValueOrder {
      * @throws ExprEvalException if the values cannot be compared, which for an order is an {@link ExprNotComparableException}
      */
     static NodeValue test(ExprFunction2 operator, NodeValue one, NodeValue other) {
-        if (operator instanceof E_Equals || operator instanceof E_NotEquals) {
+        if (areStandard(one, other)) {
+            return operator.eval(one, other);
+        } else if (operator instanceof E_Equals || operator instanceof E_NotEquals) {
             return NodeValue.booleanReturn(areEqual(one, other) == operator instanceof E_Equals);
         }
         int order = compare(one, other);
@@ -51,9 +56,18 @@ final class ValueOrder {
                 order > 0 ? NodeValue.TRUE : NodeValue.FALSE, order < 0 ? NodeValue.TRUE : NodeValue.FALSE);
     }
 
+    /** Returns true for the usual values, on which ARQ agrees with the sort keys, and is faster. */
+    private static boolean areStandard(NodeValue one, NodeValue other) {
+        return (one.isDecimal() && other.isDecimal()) || (isUtcTime(one) && isUtcTime(other));
+    }
+
+    private static boolean isUtcTime(NodeValue value) {
+        return value.isDateTime() && value.asNode().getLiteralLexicalForm().endsWith("Z");
+    }
+
     /** Two strings are equal only if their texts are, so that a postcode keeps its zeros. */
     static boolean areEqual(NodeValue one, NodeValue other) {
-        if (one.isLiteral() && other.isLiteral() && !(one.isString() && other.isString())) {
+        if (one.isLiteral() && other.isLiteral() && !(one.isString() && other.isString()) && !areStandard(one, other)) {
             SortKey first = SortKey.of(one);
             SortKey second = SortKey.of(other);
             if (areOnOneScale(first, second)) {
@@ -64,7 +78,7 @@ final class ValueOrder {
     }
 
     /** @throws ExprNotComparableException if neither value is less than the other, and they are not equal */
-    static int compare(NodeValue one, NodeValue other) {
+    private static int compare(NodeValue one, NodeValue other) {
         SortKey first = SortKey.of(one);
         SortKey second = SortKey.of(other);
         if (one.isString() && other.isString() && first.versionVote() + second.versionVote() > 0) {
