@@ -160,7 +160,7 @@ final class ProviderRowTest {
                 SemanticCopy copy = SemanticCopy.of(client, Reasoning.rdfs().withTags());
                 Caller caller = Caller.of(copy, best)) {
             await().until(() -> !caller.hosts().isEmpty());
-            assertThat(copy.select(forParty(OFFERS.replace("?note ?user", "(UCASE(?user) AS ?loud)"), 1))
+            assertThat(copy.select(forParty(OFFERS.replace("?note ?user", "?note (UCASE(?user) AS ?loud)"), 1))
                             .rows()
                             .toString())
                     .contains("fee")

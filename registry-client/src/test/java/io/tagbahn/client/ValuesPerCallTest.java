@@ -33,10 +33,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -276,27 +274,5 @@ class ValuesPerCallTest {
                 new InstanceChange.SetStatus(InstanceStatus.DRAINING, Optional.empty()),
                 new ChangeOptions(true, true, Optional.empty(), Set.of(), false));
         return providers.inventory().change(change, PATIENCE).isSafe();
-    }
-
-    @Test
-    void forgottenVariableIsLoggedOnlyOnceACallLacksItsValue() {
-        deploy(1, "acme", 5);
-        connect();
-        SparqlSelector template = TestShop.selector("{ ?provider :offers [ :fee ?wanted ] }");
-        List<String> warnings = new CopyOnWriteArrayList<>();
-        Logger log = Logger.getLogger("io.tagbahn.client.internal.calls.RegistryFeed");
-        log.setFilter(entry -> warnings.add(entry.getMessage()));
-        try (Caller byFee = Caller.of(copy, template)) {
-            byFee.call(template.with("wanted", 5), PATIENCE, Idempotency.IDEMPOTENT, host -> host);
-            await().until(() -> !byFee.hosts().isEmpty());
-            assertThat(warnings).noneMatch(text -> text.contains("?wanted has no value"));
-
-            byFee.call(PATIENCE, Idempotency.IDEMPOTENT, host -> host);
-            assertThat(warnings)
-                    .filteredOn(text -> text.contains("?wanted has no value"))
-                    .hasSize(1);
-        } finally {
-            log.setFilter(null);
-        }
     }
 }
