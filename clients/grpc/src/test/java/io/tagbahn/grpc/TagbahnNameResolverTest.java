@@ -38,6 +38,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -162,6 +163,25 @@ class TagbahnNameResolverTest {
         for (String target : List.of(TagbahnTarget.concept("payment"), "tagbahn:///payment?namespace=prod")) {
             assertThatThrownBy(() -> channel(target, cheapest)).hasMessageContaining("use the target tagbahn:///NAME");
         }
+    }
+
+    @org.junit.jupiter.api.Tag("extended")
+    @Test
+    void channelLeavesTheBestProviderWhenItsCertificateExpires() {
+        serveWithFee("acme", 1);
+        serveWithFee("giro", 2);
+        Instant expiry = Instant.now().plusSeconds(8);
+        SparqlSelector certified = SparqlSelector.parse(
+                        "SELECT ?provider { ?provider <urn:shop:fee> ?fee FILTER (?fee > 1 || NOW() < ?until) } ORDER BY ?fee")
+                .with("until", expiry);
+        SemanticCopy copy = SemanticCopy.of(registry, Reasoning.rdfs().withTags());
+        ManagedChannel channel = channel("tagbahn:///payment", TagbahnSelection.of(copy, certified));
+
+        await().until(() -> answering(channel, 4).contains("giro"));
+
+        assertThat(Instant.now()).isAfter(expiry);
+        System.out.println("LAG " + Duration.between(expiry, Instant.now()));
+        assertThat(answering(channel, 4)).containsExactly("giro");
     }
 
     @Test

@@ -108,6 +108,33 @@ class NegationDoubtTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            FILTER NOT EXISTS { ?provider :trades/:zone :Asia }                                    | one three two
+            FILTER NOT EXISTS { ?provider :trades [ :risk ?r ] FILTER (?r > 5) }                   | one three two
+            ?provider :fee ?fee FILTER NOT EXISTS { ?provider :trades/:member/:fee ?f FILTER (?f < ?fee) } | one
+            """)
+    void wrongValueOfASharedResourceExcludesNobody(String negation, String expected) {
+        FactGraph graph = TestFacts.graphOf(List.of(
+                ":one a :card ; :fee 1 ; :trades :EUR .",
+                ":two a :card ; :fee 2 ; :trades :EUR .",
+                ":three a :card ; :fee 'low' ; :trades :EUR .",
+                ":bank a :bank ; :issues :EUR . :EUR :zone 'Europe' ; :risk 'low' ; :member :one, :two, :three ."));
+
+        assertThat(String.join(" ", TestFacts.names(TestFacts.select(graph, "{ ?provider a :card . " + negation + " }"))))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void providerToWhichOthersReferIsStillInDoubt() {
+        FactGraph graph = TestFacts.graphOf(List.of(
+                ":one a :card ; :partner :hub .", ":two a :card ; :partner :hub .", ":hub a :card ; :offers [ :in 'IR' ] ."));
+        String where = "{ ?provider a :card FILTER NOT EXISTS { ?provider :offers/:in :IR } }";
+
+        assertThat(TestFacts.names(TestFacts.select(graph, where))).containsExactly("one", "two");
+        assertThat(TestFacts.select(graph, where, Map.of("provider", ":hub")).iris()).isEmpty();
+    }
+
     @Test
     void textThatIsBoundForAnIriLeavesOutEveryProviderThatItMayMean() {
         Providers found = select("FILTER NOT EXISTS { ?provider :embargo ?country }", Map.of("country", "'secret'"));

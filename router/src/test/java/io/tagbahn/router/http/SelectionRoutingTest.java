@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -116,6 +117,22 @@ final class SelectionRoutingTest {
         CompletableFuture<Void> left = CompletableFuture.runAsync(giro::close);
         awaitMove(router, "/cheapest", "giro", "acme");
         left.join();
+    }
+
+    @Test
+    void requestsLeaveTheBestProviderWhenItsCertificateExpires() throws IOException {
+        Instant expiry = Instant.now().plusSeconds(8);
+        String until = "'%s'^^<http://www.w3.org/2001/XMLSchema#dateTime>".formatted(expiry);
+        write(
+                "cheapest.rq",
+                QUERY.replace("LIMIT 1", "")
+                        .replace("FILTER", "FILTER (?provider != :giro || NOW() < " + until + ") FILTER"));
+        Router router = fixture.router(ROUTES);
+
+        awaitMove(router, "/cheapest", "giro", "acme");
+
+        assertThat(Instant.now()).isAfter(expiry);
+        System.out.println("LAG " + Duration.between(expiry, Instant.now()));
     }
 
     @Test

@@ -44,9 +44,8 @@ public final class Budget {
     /** What the query's comparisons have met. It is here because every part of a run has the budget. */
     final Mismatches mismatches = new Mismatches();
 
-    /** The kinds of the values in the graph of a selector. */
-    @Nullable
-    PatternKinds kinds;
+    /** Present for a selector. */
+    Doubt.@Nullable Run run;
 
     private boolean isolatesRows;
     private long steps;
@@ -104,8 +103,7 @@ public final class Budget {
         context.set(ARQ.httpServiceAllowed, false);
         context.set(ARQ.propertyFunctions, false);
         FunctionRegistry.set(context, new Functions(this));
-        context.set(Doubt.MISMATCHES, mismatches);
-        context.set(Doubt.KINDS, kinds);
+        context.set(Doubt.RUN, run);
         PropertyFunctionRegistry.set(context, new PropertyFunctionRegistry());
         QC.setFactory(context, execution -> new BoundedExecutor(execution, this));
         BoundedFunctions functions = new BoundedFunctions(this);

@@ -1,9 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.sparql;
 
+import static io.tagbahn.semantics.internal.sparql.ProviderQuery.PROVIDER;
+
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
+import org.apache.jena.graph.Triple;
 import org.apache.jena.sparql.engine.binding.Binding;
 import org.apache.jena.sparql.expr.Expr;
 import org.apache.jena.sparql.expr.ExprEvalException;
@@ -20,10 +27,19 @@ import org.apache.jena.sparql.util.Symbol;
  */
 final class Doubt extends ExprFunctionN {
 
-    /** The keys of a run's {@link PatternKinds} and {@link Mismatches} in its context. */
-    static final Symbol KINDS = Symbol.create("urn:tagbahn:kinds");
+    /** The key of the {@link Run} in a query's context. */
+    static final Symbol RUN = Symbol.create("urn:tagbahn:run");
 
-    static final Symbol MISMATCHES = Symbol.create("urn:tagbahn:mismatches");
+    /** What a test needs to know of the run of a selector. */
+    record Run(PatternKinds kinds, Binding values, Mismatches mismatches, Map<Triple, Owners> owners) {}
+
+    /**
+     * To whom some facts belong.
+     *
+     * @param sole their subjects, and each resource that is the only one to refer to one of these
+     * @param areShared whether several resources refer to one of these
+     */
+    record Owners(Set<Node> sole, boolean areShared) {}
 
     /**
      * Describes a test. Its operands are the provider's own values, then those of rivals, and then those that the query gives.
@@ -44,7 +60,7 @@ final class Doubt extends ExprFunctionN {
 
     @Override
     protected NodeValue evalSpecial(Binding row, FunctionEnv environment) {
-        Mismatches mismatches = environment.getContext().get(MISMATCHES);
+        String problem;
         try {
             boolean result = XSDFuncOp.effectiveBooleanValue(args.get(0).eval(row, environment));
             if (result == site.excludes || !site.isEquality) {
@@ -52,39 +68,80 @@ final class Doubt extends ExprFunctionN {
             }
             List<NodeValue> values = operands(row, environment);
             NodeValue own = values.getFirst();
-            if (!values.stream().skip(1).allMatch(given -> mayMean(own, given))) {
+            if (!values.stream().skip(1).allMatch(given -> mayMean(own, given)) || isShared(own, 0, row, environment)) {
                 return NodeValue.booleanReturn(result);
             }
-            String kinds = PatternKinds.kindOf(own) + " with " + PatternKinds.kindOf(values.getLast());
-            mismatches.reportDoubt(site.text, "compares " + kinds, row);
+            problem = "compares " + PatternKinds.kindOf(own) + " with " + PatternKinds.kindOf(values.getLast());
         } catch (ExprEvalException e) {
-            // An unbound operand fails again here, because a missing value is no doubt.
-            NodeValue blamed = blame(
-                            operands(row, environment), environment.getContext().get(KINDS))
-                    .orElseThrow(() -> e);
-            mismatches.reportDoubt(site.text, "fails on " + PatternKinds.kindOf(blamed), row);
+            problem = "fails on " + PatternKinds.kindOf(blame(row, environment).orElseThrow(() -> e));
         }
+        runOf(environment).mismatches.reportDoubt(site.text, problem, row);
         return NodeValue.booleanReturn(site.excludes);
     }
 
+    private static Run runOf(FunctionEnv environment) {
+        return environment.getContext().get(RUN);
+    }
+
+    /** @throws ExprEvalException if one is unbound, because a missing value is no doubt */
     private List<NodeValue> operands(Binding row, FunctionEnv environment) {
-        return args.getList().stream()
-                .skip(1)
-                .map(operand -> operand.eval(row, environment))
-                .toList();
+        return args.getList().stream().skip(1).map(operand -> operand.eval(row, environment)).toList();
     }
 
     /** A comparison with a rival fails for both sides, and only the one whose value is wrong may lose its calls. */
-    private Optional<NodeValue> blame(List<NodeValue> values, PatternKinds kinds) {
+    private Optional<NodeValue> blame(Binding row, FunctionEnv environment) {
+        List<NodeValue> values = operands(row, environment);
         int count = site.own.size();
-        boolean hasRival = !args.getList().subList(1 + count, 1 + count + site.rivals).stream()
-                .allMatch(Expr::isConstant);
+        boolean involvesOthers = !args.getList().subList(1 + count, 1 + count + site.rivals).stream().allMatch(Expr::isConstant);
         for (int i = 0; i < count; i++) {
-            if (kinds.isStray(values.get(i), site.own.get(i))) {
+            if (isShared(values.get(i), i, row, environment)) {
+                involvesOthers = true;
+            } else if (runOf(environment).kinds.isStray(values.get(i), site.own.get(i))) {
                 return Optional.of(values.get(i));
             }
         }
-        return hasRival ? Optional.empty() : Optional.of(values.getFirst());
+        return involvesOthers ? Optional.empty() : Optional.of(values.getFirst());
+    }
+
+    /**
+     * Returns whether a value is no part of the row's provider, but of a resource to which several others refer, such as a currency. Any
+     * host can describe such a resource, and its mistake must not exclude them all.
+     */
+    private boolean isShared(NodeValue value, int position, Binding row, FunctionEnv environment) {
+        Graph graph = environment.getActiveGraph();
+        Node provider = row.contains(PROVIDER) ? row.get(PROVIDER) : runOf(environment).values.get(PROVIDER);
+        boolean isShared = false;
+        for (Node predicate : site.own.get(position)) {
+            if (provider != null && graph.contains(provider, predicate, value.asNode())) {
+                return false;
+            }
+            Owners owners = runOf(environment).owners.computeIfAbsent(
+                    Triple.create(Node.ANY, predicate, value.asNode()), facts -> ownersOf(facts, graph));
+            if (owners.sole.contains(provider)) {
+                return false;
+            }
+            isShared |= owners.areShared;
+        }
+        return isShared;
+    }
+
+    private static Owners ownersOf(Triple facts, Graph graph) {
+        Set<Node> sole = new HashSet<>();
+        boolean areShared = false;
+        for (Triple fact : graph.find(facts).toList()) {
+            List<Node> next = List.of(fact.getSubject());
+            while (next.size() == 1 && sole.add(next.getFirst())) {
+                Node part = next.getFirst();
+                next = graph.stream(Node.ANY, Node.ANY, part)
+                        .map(Triple::getSubject)
+                        .filter(owner -> !owner.equals(part))
+                        .distinct()
+                        .limit(2)
+                        .toList();
+            }
+            areShared |= next.size() > 1;
+        }
+        return new Owners(sole, areShared);
     }
 
     /** Returns whether a provider's value may be meant as a term of the query that it does not match. */

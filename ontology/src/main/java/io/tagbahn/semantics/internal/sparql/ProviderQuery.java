@@ -177,7 +177,7 @@ public final class ProviderQuery {
 
     /** Returns the form of this query that has to run, with a budget, on a graph whose values have these kinds. */
     public ProviderQuery among(PatternKinds kinds, Binding values, Budget budget) {
-        budget.kinds = kinds;
+        budget.run = new Doubt.Run(kinds, values, budget.mismatches, new HashMap<>());
         Set<Negations.Probe> doubted = new HashSet<>(negations.probes);
         doubted.removeIf(probe -> !kinds.meetsOtherKind(probe, values));
         if (doubted.isEmpty()) {

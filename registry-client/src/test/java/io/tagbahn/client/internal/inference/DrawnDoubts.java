@@ -17,9 +17,6 @@ final class DrawnDoubts {
             absent("?provider :embargo :IR", EMBARGO),
             absent("?provider :embargo ?e FILTER (?e IN (:IR, :SY))", EMBARGO),
             absent("?provider :embargo 'IR'", "?provider :embargo ?e FILTER (sameTerm(?e, 'IR') || isIRI(?e))"),
-            absent(
-                    "?provider :partner/:embargo :IR",
-                    "?provider :partner/:embargo ?e FILTER (?e = :IR || isLiteral(?e))"),
             absent("?provider :risk ?r FILTER (?r > 5)", RISK),
             absent("?provider :risk ?r FILTER (!(?r * 2 <= 10))", RISK),
             new Negation("MINUS { VALUES ?e { :IR } ?provider :embargo ?e }", "MINUS { " + EMBARGO + " }"),
