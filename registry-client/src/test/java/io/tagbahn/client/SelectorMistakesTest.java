@@ -100,13 +100,15 @@ class SelectorMistakesTest {
     @Test
     void misspelledNegationIsRefusedUntilAnOntologyDeclaresItsTerm() {
         client.register("pay", "10.0.0.1:3", describe(":banned a :card ; :embargo :IR ."));
+        SparqlSelector template = selector("{ ?provider a ?type MINUS { ?provider :embrago [] } }");
         SparqlSelector misspelled = selector("{ ?provider a :card FILTER NOT EXISTS { ?provider :embrago :IR } }");
         SemanticIndex index = SemanticIndex.over(client, REASONING);
-        try (Caller caller = Caller.of(client, misspelled)) {
+        try (Caller caller = Caller.of(client, misspelled); Caller withValues = Caller.of(client, template)) {
             assertThatThrownBy(() -> index.select(misspelled))
                     .isInstanceOf(InvalidArgument.class)
                     .hasMessageContainingAll("#embrago", "did you mean " + TestShop.NS + "embargo?", "declare");
             assertThatThrownBy(() -> caller.awaitReady(TIMEOUT)).hasMessageContaining("#embrago");
+            assertThatThrownBy(() -> withValues.awaitReady(TIMEOUT)).hasMessageContaining("#embrago");
             assertThatThrownBy(() -> call(caller, misspelled)).hasMessageContaining("#embrago");
 
             client.ontologies().put(TestShop.ontology(":embrago a owl:ObjectProperty ."));
@@ -114,6 +116,7 @@ class SelectorMistakesTest {
             await().ignoreExceptions().untilAsserted(() -> {
                 assertThat(ports(index.select(misspelled))).containsExactly(1, 2, 3);
                 assertThat(call(caller, misspelled)).isPositive();
+                assertThat(withValues.awaitReady(TIMEOUT)).isTrue();
             });
         }
     }

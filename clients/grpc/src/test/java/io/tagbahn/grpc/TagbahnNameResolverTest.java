@@ -170,7 +170,7 @@ class TagbahnNameResolverTest {
     void channelLeavesTheBestProviderWhenItsCertificateExpires() {
         serveWithFee("acme", 1);
         serveWithFee("giro", 2);
-        Instant expiry = Instant.now().plusSeconds(8);
+        Instant expiry = Instant.now().plusSeconds(2);
         SparqlSelector certified = SparqlSelector.parse(
                         "SELECT ?provider { ?provider <urn:shop:fee> ?fee FILTER (?fee > 1 || NOW() < ?until) } ORDER BY ?fee")
                 .with("until", expiry);
@@ -180,7 +180,6 @@ class TagbahnNameResolverTest {
         await().until(() -> answering(channel, 4).contains("giro"));
 
         assertThat(Instant.now()).isAfter(expiry);
-        System.out.println("LAG " + Duration.between(expiry, Instant.now()));
         assertThat(answering(channel, 4)).containsExactly("giro");
     }
 

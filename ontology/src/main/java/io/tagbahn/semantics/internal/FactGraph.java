@@ -54,6 +54,9 @@ public final class FactGraph {
     /** The stack that {@link #select} needs. ARQ follows a path by recursion, and a description may be one long chain. */
     public static final long STACK_BYTES = 32 << 20;
 
+    /** The field of the error of {@link #checkNegations}. */
+    public static final String NEGATION = "negation";
+
     /**
      * What a run of the reasoner has produced.
      *

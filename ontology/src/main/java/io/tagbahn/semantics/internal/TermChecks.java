@@ -162,8 +162,8 @@ final class TermChecks {
                     .filter(other -> !other.replaceAll("\\d", "").equals(term.replaceAll("\\d", "")));
             if (meant.isPresent()) {
                 throw new InvalidArgument(
-                        "query",
-                        "a negation in " + selector.name() + " has the unknown term " + term
+                        FactGraph.NEGATION,
+                        "in " + selector.name() + ", it has the unknown term " + term
                                 + ", so it would exclude nobody; did you mean " + meant.get()
                                 + "? If not, declare the term in an ontology");
             }

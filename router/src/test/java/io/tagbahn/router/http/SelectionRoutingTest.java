@@ -121,7 +121,7 @@ final class SelectionRoutingTest {
 
     @Test
     void requestsLeaveTheBestProviderWhenItsCertificateExpires() throws IOException {
-        Instant expiry = Instant.now().plusSeconds(8);
+        Instant expiry = Instant.now().plusSeconds(2);
         String until = "'%s'^^<http://www.w3.org/2001/XMLSchema#dateTime>".formatted(expiry);
         write(
                 "cheapest.rq",
@@ -132,7 +132,6 @@ final class SelectionRoutingTest {
         awaitMove(router, "/cheapest", "giro", "acme");
 
         assertThat(Instant.now()).isAfter(expiry);
-        System.out.println("LAG " + Duration.between(expiry, Instant.now()));
     }
 
     @Test
@@ -176,7 +175,7 @@ final class SelectionRoutingTest {
         awaitMove(router, "/cheapest", "giro", "slow");
         awaitMetric(router, "targets 2");
         assertThat(fixture.metrics(router)).containsPattern("tagbahn_router_instances\\{.*at /cheapest #");
-        write("cheapest.rq", "\uFEFF" + QUERY.replace("BY ?fee", "BY ?d").replace("\n", "\r\n"));
+        write("cheapest.rq", "\uFEFF" + QUERY.replace("BY ?fee", "BY ?d ?fee").replace("\n", "\r\n"));
         awaitMove(router, "/cheapest", "slow", "acme");
 
         awaitMetric(router, "targets 2");
@@ -224,12 +223,23 @@ final class SelectionRoutingTest {
 
         write(
                 "cheapest.rq",
-                QUERY.replace("ORDER BY ?fee", "ORDER BY ?d")
+                QUERY.replace("ORDER BY ?fee", "ORDER BY ?d ?fee")
                         .replace("FILTER", "OPTIONAL { ?provider :rebate [] } FILTER"));
         awaitMove(router, "/cheapest", "giro", "acme");
 
         write("cheapest.rq", QUERY.replace("?d <=", "?d + 100 <="));
         await().until(() -> fixture.get(router, "/cheapest").statusCode() == 503);
+    }
+
+    @Test
+    void routeWithAMisspelledNegationIsRejectedAlsoIfRequestsBringItsValues() throws IOException {
+        Router router = fixture.router(ROUTES);
+        write("other.rq", QUERY.replace("FILTER", "MINUS { ?provider :setlementDays 4 } FILTER"));
+
+        write("routes.yaml", "routes: [{to: {sparql: other.rq, from-request: {maxDays: number}}}]");
+
+        awaitMetric(router, "reload_failures_total 1");
+        assertThat(fixture.get(router, "/cheapest").body()).isEqualTo("giro");
     }
 
     @Test

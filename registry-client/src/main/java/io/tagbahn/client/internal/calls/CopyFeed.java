@@ -6,6 +6,7 @@ import io.tagbahn.client.internal.hosts.HostRetention.Policy;
 import io.tagbahn.client.internal.hosts.RefusedHosts;
 import io.tagbahn.client.internal.runtime.CopyEngine;
 import io.tagbahn.client.internal.runtime.Subscription;
+import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Instance;
 import io.tagbahn.semantics.HostQuery;
@@ -27,7 +28,9 @@ public final class CopyFeed implements HostFeed {
     private final TermWarningLog warningLog = new TermWarningLog();
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     /** Completes when the query has also run once. */
-    private final CompletableFuture<Optional<CopyEngine.Selection>> warm;
+    private volatile CompletableFuture<Optional<CopyEngine.Selection>> warm;
+
+    private final HostQuery query;
 
     private final Optional<Subscription> candidates;
     private final Optional<HostFeed> own;
@@ -43,6 +46,7 @@ public final class CopyFeed implements HostFeed {
     /** @param followsQuery false if every call brings values */
     CopyFeed(CopyEngine copy, HostQuery query, Duration gracePeriod, boolean followsQuery) {
         this.copy = copy;
+        this.query = query;
         this.gracePeriod = gracePeriod;
         if (query instanceof SparqlSelector selector) {
             this.warm = ready.thenCompose(done -> copy.warmUp(selector));
@@ -114,7 +118,8 @@ public final class CopyFeed implements HostFeed {
         } catch (TimeoutException e) {
             return false;
         } catch (ExecutionException e) {
-            throw new IllegalStateException("the ready future never fails", e);
+            warm = copy.warmUp((SparqlSelector) query); // an ontology may yet declare the term
+            throw Failures.of(e.getCause()).withCurrentStack();
         }
     }
 

@@ -2,6 +2,7 @@
 package io.tagbahn.client.internal.calls;
 
 import io.tagbahn.client.internal.runtime.CopyEngine;
+import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unreachable;
@@ -18,19 +19,24 @@ final class TemplateStatus implements FeedStatus {
     private final CopyFeed feed;
     private final CompletableFuture<Void> first;
     private volatile Optional<CopyEngine.Selection> checked = Optional.empty();
+    private volatile Optional<RegistryException> refusal = Optional.empty();
     private CompletableFuture<Void> check;
 
     TemplateStatus(CopyEngine copy, SparqlSelector template, CopyFeed feed) {
         this.copy = copy;
         this.template = template;
         this.feed = feed;
-        this.first = feed.firstRun().thenAccept(this::checkEnded);
+        this.first = noteResult(feed.firstRun());
         this.check = first;
     }
 
-    private void checkEnded(Optional<CopyEngine.Selection> found) {
-        checked = found;
-        logWarnings(template, lastWarnings());
+    private CompletableFuture<Void> noteResult(CompletableFuture<Optional<CopyEngine.Selection>> run) {
+        return run.whenComplete((_, error) -> refusal = Optional.ofNullable(error).map(Failures::of))
+                .exceptionally(_ -> Optional.empty())
+                .thenAccept(found -> {
+                    checked = found;
+                    logWarnings(template, lastWarnings());
+                });
     }
 
     void logWarnings(SparqlSelector values, List<String> diagnostics) {
@@ -49,7 +55,11 @@ final class TemplateStatus implements FeedStatus {
 
     @Override
     public Optional<RegistryException> error() {
+        if (refusal.isPresent()) {
+            checkAgain(); // an ontology may have declared the term
+        }
         return copy.refusal()
+                .or(() -> refusal)
                 .or(() -> isListed()
                         ? Optional.empty()
                         : Optional.of(new Unreachable("the descriptions have not arrived")));
@@ -57,12 +67,16 @@ final class TemplateStatus implements FeedStatus {
 
     /** Returns the warnings of the last check, and starts another if the copy has changed. */
     @Override
-    public synchronized List<String> termWarnings() {
+    public List<String> termWarnings() {
+        checkAgain();
+        return lastWarnings();
+    }
+
+    private synchronized void checkAgain() {
         if (check.isDone()
                 && checked.map(found -> found.isOutdated().getAsBoolean()).orElse(true)) {
-            check = copy.warmUp(template).thenAccept(this::checkEnded);
+            check = noteResult(copy.warmUp(template));
         }
-        return lastWarnings();
     }
 
     /** The other warnings may be about the placeholders. */

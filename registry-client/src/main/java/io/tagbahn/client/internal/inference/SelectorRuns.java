@@ -46,7 +46,7 @@ final class SelectorRuns {
     private static final Duration FILTER_TIME_MAX = Duration.ofMillis(10);
 
     /** How often a followed query runs if it has {@code NOW()}. */
-    private static final Duration CLOCK_TICK = Duration.ofMillis(400);
+    private static final Duration CLOCK_TICK = Duration.ofMillis(250);
 
     /** Stands for the text of all queries that are being stored. They take turns, and do not wait behind the runs that they would save. */
     private static final String STORING = "";

@@ -56,7 +56,7 @@ public interface CopyEngine {
     /** Answers a selector from memory, on a thread that must not block. The result is empty if only a watch can answer it. */
     CompletableFuture<Optional<Selection>> selectOnce(SparqlSelector selector, Duration gracePeriod, Waiter waiter);
 
-    /** Runs a selector once, without telling the registry. The result is empty if that fails. */
+    /** Runs a selector once, without telling the registry. The result is empty if that fails, unless all values would be refused. */
     CompletableFuture<Optional<Selection>> warmUp(SparqlSelector selector);
 
     /** Delivers a query's result and its changes. The query is not evicted meanwhile. */
