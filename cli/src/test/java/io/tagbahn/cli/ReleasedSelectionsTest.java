@@ -95,7 +95,8 @@ final class ReleasedSelectionsTest {
         try (TestingNode node = TestingNode.start(data, Map.of("node.drain", "0s"))) {
             succeed(node, "snapshot", "restore", file("snapshot.zip"));
 
-            assertThat(succeed(node, "discover", "--sparql", file("cheapest.rq"), "--bind=days=2", "--bind=currency=:EUR"))
+            assertThat(succeed(
+                            node, "discover", "--sparql", file("cheapest.rq"), "--bind=days=2", "--bind=currency=:EUR"))
                     .contains("192.0.2.70:8080");
         }
     }

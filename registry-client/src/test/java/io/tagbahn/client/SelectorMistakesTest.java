@@ -103,7 +103,8 @@ class SelectorMistakesTest {
         SparqlSelector template = selector("{ ?provider a ?type MINUS { ?provider :embrago [] } }");
         SparqlSelector misspelled = selector("{ ?provider a :card FILTER NOT EXISTS { ?provider :embrago :IR } }");
         SemanticIndex index = SemanticIndex.over(client, REASONING);
-        try (Caller caller = Caller.of(client, misspelled); Caller withValues = Caller.of(client, template)) {
+        try (Caller caller = Caller.of(client, misspelled);
+                Caller withValues = Caller.of(client, template)) {
             assertThatThrownBy(() -> index.select(misspelled))
                     .isInstanceOf(InvalidArgument.class)
                     .hasMessageContainingAll("#embrago", "did you mean " + TestShop.NS + "embargo?", "declare");

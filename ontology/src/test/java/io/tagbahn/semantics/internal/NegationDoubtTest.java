@@ -121,18 +121,22 @@ class NegationDoubtTest {
                 ":three a :card ; :fee 'low' ; :trades :EUR .",
                 ":bank a :bank ; :issues :EUR . :EUR :zone 'Europe' ; :risk 'low' ; :member :one, :two, :three ."));
 
-        assertThat(String.join(" ", TestFacts.names(TestFacts.select(graph, "{ ?provider a :card . " + negation + " }"))))
+        assertThat(String.join(
+                        " ", TestFacts.names(TestFacts.select(graph, "{ ?provider a :card . " + negation + " }"))))
                 .isEqualTo(expected);
     }
 
     @Test
     void providerToWhichOthersReferIsStillInDoubt() {
         FactGraph graph = TestFacts.graphOf(List.of(
-                ":one a :card ; :partner :hub .", ":two a :card ; :partner :hub .", ":hub a :card ; :offers [ :in 'IR' ] ."));
+                ":one a :card ; :partner :hub .",
+                ":two a :card ; :partner :hub .",
+                ":hub a :card ; :offers [ :in 'IR' ] ."));
         String where = "{ ?provider a :card FILTER NOT EXISTS { ?provider :offers/:in :IR } }";
 
         assertThat(TestFacts.names(TestFacts.select(graph, where))).containsExactly("one", "two");
-        assertThat(TestFacts.select(graph, where, Map.of("provider", ":hub")).iris()).isEmpty();
+        assertThat(TestFacts.select(graph, where, Map.of("provider", ":hub")).iris())
+                .isEmpty();
     }
 
     @Test

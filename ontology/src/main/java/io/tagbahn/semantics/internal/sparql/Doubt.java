@@ -85,14 +85,18 @@ final class Doubt extends ExprFunctionN {
 
     /** @throws ExprEvalException if one is unbound, because a missing value is no doubt */
     private List<NodeValue> operands(Binding row, FunctionEnv environment) {
-        return args.getList().stream().skip(1).map(operand -> operand.eval(row, environment)).toList();
+        return args.getList().stream()
+                .skip(1)
+                .map(operand -> operand.eval(row, environment))
+                .toList();
     }
 
     /** A comparison with a rival fails for both sides, and only the one whose value is wrong may lose its calls. */
     private Optional<NodeValue> blame(Binding row, FunctionEnv environment) {
         List<NodeValue> values = operands(row, environment);
         int count = site.own.size();
-        boolean involvesOthers = !args.getList().subList(1 + count, 1 + count + site.rivals).stream().allMatch(Expr::isConstant);
+        boolean involvesOthers = !args.getList().subList(1 + count, 1 + count + site.rivals).stream()
+                .allMatch(Expr::isConstant);
         for (int i = 0; i < count; i++) {
             if (isShared(values.get(i), i, row, environment)) {
                 involvesOthers = true;
@@ -109,14 +113,18 @@ final class Doubt extends ExprFunctionN {
      */
     private boolean isShared(NodeValue value, int position, Binding row, FunctionEnv environment) {
         Graph graph = environment.getActiveGraph();
-        Node provider = row.contains(PROVIDER) ? row.get(PROVIDER) : runOf(environment).values.get(PROVIDER);
+        Node provider = row.contains(PROVIDER)
+                ? row.get(PROVIDER)
+                : runOf(environment).values.get(PROVIDER);
         boolean isShared = false;
         for (Node predicate : site.own.get(position)) {
             if (provider != null && graph.contains(provider, predicate, value.asNode())) {
                 return false;
             }
-            Owners owners = runOf(environment).owners.computeIfAbsent(
-                    Triple.create(Node.ANY, predicate, value.asNode()), facts -> ownersOf(facts, graph));
+            Owners owners = runOf(environment)
+                    .owners
+                    .computeIfAbsent(
+                            Triple.create(Node.ANY, predicate, value.asNode()), facts -> ownersOf(facts, graph));
             if (owners.sole.contains(provider)) {
                 return false;
             }

@@ -13,6 +13,7 @@ import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -119,7 +120,7 @@ public final class CopyFeed implements HostFeed {
             return false;
         } catch (ExecutionException e) {
             warm = copy.warmUp((SparqlSelector) query); // an ontology may yet declare the term
-            throw Failures.of(e.getCause()).withCurrentStack();
+            throw Failures.of(Objects.requireNonNull(e.getCause())).withCurrentStack();
         }
     }
 

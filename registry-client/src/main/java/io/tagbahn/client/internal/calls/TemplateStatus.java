@@ -31,7 +31,8 @@ final class TemplateStatus implements FeedStatus {
     }
 
     private CompletableFuture<Void> noteResult(CompletableFuture<Optional<CopyEngine.Selection>> run) {
-        return run.whenComplete((_, error) -> refusal = Optional.ofNullable(error).map(Failures::of))
+        return run.whenComplete(
+                        (_, error) -> refusal = Optional.ofNullable(error).map(Failures::of))
                 .exceptionally(_ -> Optional.empty())
                 .thenAccept(found -> {
                     checked = found;

@@ -128,7 +128,8 @@ class DeploySimulationTest {
             fleet = new SimulatedFleet(timer, node, new Random(random.nextLong()), form);
             use = List.of(Use.values()).get(Math.floorMod(seed, Use.values().length));
             String where = WHERE.formatted(form == Form.OWNED ? "" : ":offers ?offer . ?offer");
-            selector = TestShop.selector(random.nextBoolean() ? where + " ORDER BY ?fee LIMIT 1" : where.replace("?fee", "[]"));
+            selector = TestShop.selector(
+                    random.nextBoolean() ? where + " ORDER BY ?fee LIMIT 1" : where.replace("?fee", "[]"));
             callTime = Duration.ofMillis(List.of(10, 10, 10, 500, 30_000).get(random.nextInt(5)));
             timeout = callTime.plusMillis(List.of(190, 1_000, 30_000, 30_000).get(random.nextInt(4)));
             hasSteadyChanges = random.nextInt(3) == 0;
