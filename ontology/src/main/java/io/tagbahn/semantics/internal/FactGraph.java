@@ -78,6 +78,9 @@ public final class FactGraph {
     private volatile @Nullable HostViews viewsOfVersions;
     private volatile @Nullable DisputeFinder finder;
 
+    /** The last result of {@link #with}. An index finds the same disputes in one lookup after another. */
+    private volatile @Nullable FactGraph disputed;
+
     /** @param facts the memory that the reasoner holds, in the facts of a {@link ReasoningBudget} */
     FactGraph(Contents contents, TermClosure closure, TagReasoner reasoner, long facts) {
         this(
@@ -108,8 +111,12 @@ public final class FactGraph {
 
     /** Returns the same graph, in which the statements count as their hosts decide. */
     public FactGraph with(Disputes found) {
-        FactGraph next = new FactGraph(contents, counts, checks, reasoner, facts, found);
-        next.finder = finder;
+        FactGraph next = disputed;
+        if (next == null || !next.disputes.equals(found)) {
+            next = new FactGraph(contents, counts, checks, reasoner, facts, found);
+            next.finder = finder;
+            disputed = next;
+        }
         return next;
     }
 
