@@ -77,12 +77,17 @@ final class OracleRivals {
             return !isDescribed && !(author.hasDescription() && fact.getObject().equals(authorsProvider));
         } else if (!isDescribed || (author.hasDescription() && resource.equals(authorsProvider))) {
             return true;
-        } else if (resource.equals(term(host.provider()))) {
-            return isUp(author) || isSurelyForeign(fact, host);
+        } else if (!isUp(author)) {
+            return resource.equals(term(host.provider())) && isSurelyForeign(fact, host);
         }
-        return isUp(author)
-                && (!refersTo(author, resource)
-                        || Collections.disjoint(propertiesOf(author, resource), propertiesOf(host, resource)));
+        List<Host> service = hosts.stream()
+                .filter(other -> isUp(other) && other.service().equals(author.service()))
+                .toList();
+        boolean hasCopy = !resource.equals(term(host.provider()))
+                && service.stream().anyMatch(other -> refersTo(other, resource))
+                && service.stream()
+                        .anyMatch(other -> !Collections.disjoint(propertiesOf(other, resource), propertiesOf(host, resource)));
+        return !hasCopy && service.stream().noneMatch(other -> other.provider().equals(host.provider()));
     }
 
     /** The registry does not list a drained author, so any version of the provider that may be drained could be that author. */
@@ -96,15 +101,20 @@ final class OracleRivals {
                                                 && replica.statements().equals(version.statements())));
     }
 
+    /** A description gives its provider an IRI for each version, which is another resource than the one that other hosts speak of. */
+    private Stream<Triple> sharedFactsOf(Host host, Node resource) {
+        return host.hasDescription() && resource.equals(term(host.provider())) ? Stream.empty() : factsOf(host);
+    }
+
     private boolean refersTo(Host host, Node resource) {
-        return factsOf(host)
+        return sharedFactsOf(host, resource)
                 .anyMatch(fact -> fact.getSubject().equals(resource)
                         ? fact.getObject().equals(term(host.provider())) && !resource.equals(fact.getObject())
                         : fact.getObject().equals(resource));
     }
 
     private Set<Node> propertiesOf(Host host, Node resource) {
-        return factsOf(host)
+        return sharedFactsOf(host, resource)
                 .filter(fact ->
                         fact.getSubject().equals(resource) || fact.getObject().equals(resource))
                 .map(Triple::getPredicate)

@@ -48,7 +48,13 @@ public final class SelectorOracle {
     private static final Node TYPE = RDF.Nodes.type;
 
     /** @param provider the name of its provider in the shop's namespace */
-    public record Host(int port, String provider, boolean hasDescription, Graph statements) {}
+    public record Host(int port, String provider, boolean hasDescription, Graph statements) {
+
+        /** Several providers share a service, and a provider may run in several. */
+        public String service() {
+            return "pay" + port % 7;
+        }
+    }
 
     private final Graph ontologies;
     private final Map<Node, Set<Node>> broader = new HashMap<>();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal;
 
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.description.NamedParts;
@@ -253,8 +254,8 @@ final class DisputeFinder {
     Disputes find(
             Map<String, Set<InstanceId>> hostsByStatement,
             Map<String, Set<InstanceId>> hostsByProvider,
-            Set<String> drained) {
-        return new DisputeSearch(own, versions, hostsByStatement, hostsByProvider)
+Map<InstanceId, ServiceName> services, Set<String> drained) {
+        return new DisputeSearch(own, versions, hostsByStatement, hostsByProvider, services)
                 .find(
                         open.stream()
                                 .filter(resource -> isContested(resource, hostsByStatement))

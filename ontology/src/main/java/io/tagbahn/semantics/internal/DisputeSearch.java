@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal;
 
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.semantics.internal.description.NamedParts;
 import io.tagbahn.semantics.internal.description.OwnedIri;
@@ -21,7 +22,9 @@ import org.apache.jena.graph.Node;
 /**
  * Decides which shared statements count for each host. If a host describes a resource, the statements of its rivals about that resource
  * are hidden from it. Its rivals are the other versions of its provider, and the hosts with a {@linkplain PartClaim copy} of that part.
- * Used by one thread.
+ *
+ * <p>The tags of a new host arrive one by one, so at first only its service may show that it is a rival. The hosts of one service therefore
+ * speak as one. Used by one thread.
  */
 final class DisputeSearch {
 
@@ -29,13 +32,14 @@ final class DisputeSearch {
     private final Versions versions;
     private final Map<String, Set<InstanceId>> hostsByStatement;
     private final Map<String, Set<InstanceId>> hostsByProvider;
+    private final Map<InstanceId, ServiceName> services;
     private final Map<InstanceId, Set<String>> tagsByHost = new HashMap<>();
 
     /** The statements whose hosts are known, about each contested resource. */
     private final Map<Node, Set<String>> known = new HashMap<>();
 
-    /** What each host states about those resources. The hosts are grouped, so that many copies of one file take one comparison. */
-    private final Map<Node, Map<PartClaim, Map<InstanceId, Set<String>>>> authors = new HashMap<>();
+    /** What each service states about those resources. The services are grouped, so that many copies of one file take one comparison. */
+    private final Map<Node, Map<PartClaim, Map<ServiceName, Set<String>>>> authors = new HashMap<>();
 
     private final Map<Node, Set<InstanceId>> hostsByName = new HashMap<>();
 
@@ -43,7 +47,8 @@ final class DisputeSearch {
             OwnStatements own,
             Versions versions,
             Map<String, Set<InstanceId>> hostsByStatement,
-            Map<String, Set<InstanceId>> hostsByProvider) {
+            Map<String, Set<InstanceId>> hostsByProvider, Map<InstanceId, ServiceName> services) {
+ this.services = services;
         this.own = own;
         this.versions = versions;
         this.hostsByStatement = hostsByStatement;
@@ -73,20 +78,19 @@ final class DisputeSearch {
 
     private void readAuthors(Node resource, List<String> links) {
         List<String> statements = own.shared().about(resource);
-        Map<InstanceId, List<String>> byHost = new HashMap<>();
-        Stream.concat(statements.stream(), links.stream())
-                .forEach(tag -> hostsOf(tag)
-                        .forEach(host -> byHost.computeIfAbsent(host, _ -> new ArrayList<>())
-                                .add(tag)));
+        Map<ServiceName, Set<String>> byService = new HashMap<>();
+        Stream.concat(statements.stream(), links.stream()).forEach(tag -> hostsOf(tag).forEach(host -> {
+            tagsByHost.computeIfAbsent(host, _ -> new HashSet<>()).add(tag);
+            byService.computeIfAbsent(services.get(host), _ -> new HashSet<>()).add(tag);
+        }));
         // Beyond the limit, any host may have made a link.
         boolean lacksLinks = !hostsByStatement.keySet().containsAll(links);
-        Map<PartClaim, Map<InstanceId, Set<String>>> byClaim = new HashMap<>();
-        byHost.forEach((host, tags) -> {
-            tagsByHost.computeIfAbsent(host, _ -> new HashSet<>()).addAll(tags);
+        Map<PartClaim, Map<ServiceName, Set<String>>> byClaim = new HashMap<>();
+        byService.forEach((service, tags) -> {
             PartClaim claim = claimOf(resource, tags);
             byClaim.computeIfAbsent(
                             new PartClaim(claim.properties(), claim.isLinked() || lacksLinks), _ -> new HashMap<>())
-                    .put(host, own.shared().byResource(tags).getOrDefault(resource, Set.of()));
+                    .put(service, own.shared().byResource(tags).getOrDefault(resource, Set.of()));
         });
         authors.put(resource, byClaim);
         known.put(
@@ -185,16 +189,19 @@ final class DisputeSearch {
         Map<Node, Set<String>> seen = own.shared().byResource(tags);
         described.forEach(resource -> seen.computeIfAbsent(resource, _ -> new HashSet<>()));
         seen.keySet().retainAll(known.keySet());
-        Set<InstanceId> ofVersions = new HashSet<>(hostsByName.getOrDefault(name, Set.of()));
-        typesOf(name).forEach(type -> ofVersions.addAll(hostsOf(type)));
+        Set<ServiceName> ofVersions = Stream.concat(
+                        hostsByName.getOrDefault(name, Set.of()).stream(),
+                        typesOf(name).flatMap(type -> hostsOf(type).stream()))
+                .map(services::get)
+                .collect(Collectors.toSet());
         seen.forEach((resource, statements) -> {
             if (resource.equals(name)) {
                 statements.addAll(ofDrainedThirdParties(provider, tags));
             }
             PartClaim claim = claimOf(resource, tags);
-            authors.getOrDefault(resource, Map.of()).forEach((other, hosts) -> {
+            authors.getOrDefault(resource, Map.of()).forEach((other, byService) -> {
                 if (resource.equals(name) || !claim.isCopiedBy(other)) {
-                    hosts.forEach((host, stated) -> statements.addAll(ofVersions.contains(host) ? Set.of() : stated));
+                    byService.forEach((service, stated) -> statements.addAll(ofVersions.contains(service) ? Set.of() : stated));
                 }
             });
         });

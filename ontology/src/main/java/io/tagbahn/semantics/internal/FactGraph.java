@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal;
 
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.InstanceId;
@@ -173,8 +174,8 @@ public final class FactGraph {
     public Disputes findDisputes(
             Map<String, Set<InstanceId>> hostsByStatement,
             Map<String, Set<InstanceId>> hostsByProvider,
-            Set<String> drained) {
-        return finder().find(hostsByStatement, hostsByProvider, drained);
+            Map<InstanceId, ServiceName> services, Set<String> drained) {
+        return finder().find(hostsByStatement, hostsByProvider, services, drained);
     }
 
     /** Returns whether this graph knows something about a provider that a former one did not. See {@link ProviderNews}. */

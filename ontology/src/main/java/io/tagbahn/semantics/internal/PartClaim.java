@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * How a host speaks about a named resource. It tells a copy of a provider's part from the statements of a third party, both for the
+ * How a host or a service speaks about a named resource. It tells a copy of a provider's part from the statements of a third party, both for the
  * client's selectors and for the node's safe changes.
  *
  * @param properties those of its statements about the resource and of its links to it, without types and labels
@@ -22,7 +22,7 @@ record PartClaim(Set<String> properties, boolean isLinked) {
 
     /**
      * @param part its name, in angle brackets
-     * @param tags those of one host, in canonical spelling
+     * @param tags those of its hosts, in canonical spelling
      * @param names returns one name for a term and its synonyms
      */
     static PartClaim of(String part, Collection<String> tags, UnaryOperator<String> names) {

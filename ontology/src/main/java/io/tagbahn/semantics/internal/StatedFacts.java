@@ -53,19 +53,19 @@ public final class StatedFacts {
         }
     }
 
-    /** The hosts that have some tags. */
+    /** A host, or all hosts of one service. */
     private final class Author {
-        private final Collection<String> tags;
-        private final Set<String> providers;
+        private final Set<String> tags = new HashSet<>();
+        private final Set<String> providers = new HashSet<>();
         private final Map<String, PartClaim> claims = new HashMap<>(0);
 
-        Author(Collection<String> tags) {
-            this.tags = tags;
-            this.providers = providersIn(tags.stream()
-                            .filter(tag -> !tag.startsWith("<") || NamedParts.isType(tag))
-                            .toList())
-                    .map(StatedFacts.this::nameOf)
-                    .collect(Collectors.toSet());
+        /** Returns whether the tag is new. */
+        boolean add(String tag) {
+            boolean isNew = tags.add(tag);
+            if (isNew && (!tag.startsWith("<") || NamedParts.isType(tag))) {
+                providersIn(List.of(tag)).forEach(provider -> providers.add(nameOf(provider)));
+            }
+            return isNew;
         }
 
         PartClaim claimOn(String part) {
@@ -101,7 +101,7 @@ public final class StatedFacts {
     private final Index ofOntologies = new Index();
 
     private final Map<Fact, List<Source>> sources = new HashMap<>();
-    private final Set<Collection<String>> added = new HashSet<>();
+    private final Map<String, Author> services = new HashMap<>();
     private final Map<String, String> names = new HashMap<>();
     private final Map<String, List<String>> predicatesAbove = new HashMap<>();
     private final Map<String, List<String>> classesAbove = new HashMap<>();
@@ -120,17 +120,20 @@ public final class StatedFacts {
 
     // ------------------------------------------------------------ facts
 
-    /** Adds all tags of one host. */
-    public void addTags(Collection<String> tags) {
+    public void addTags(String service, Collection<String> tags) {
         checkDeadline.run();
-        if (tags.stream().anyMatch(this::reads) && added.add(tags)) {
-            Author author = new Author(tags);
-            tags.stream()
-                    .flatMap(tag -> Fact.of(tag).stream())
-                    .forEach(stated -> conclusionsOf(stated).forEach(fact -> {
-                        ofHosts.add(fact);
-                        sources.computeIfAbsent(fact, _ -> new ArrayList<>(1)).add(new Source(author, stated));
-                    }));
+        if (tags.stream().noneMatch(this::reads)) {
+ return;
+}
+        Author author = services.computeIfAbsent(service, _ -> new Author());
+        for (String tag : tags) {
+            Fact stated = author.add(tag) ? Fact.of(tag).orElse(null) : null;
+            if (stated != null) {
+                conclusionsOf(stated).forEach(fact -> {
+                    ofHosts.add(fact);
+                    sources.computeIfAbsent(fact, _ -> new ArrayList<>(1)).add(new Source(author, stated));
+                });
+            }
         }
     }
 
@@ -270,12 +273,12 @@ public final class StatedFacts {
     public final class View {
         private final Index own = new Index();
         private final Set<String> resources;
-        private final Author host;
+        private final Author host = new Author();
         private String judged = "";
         private int steps;
 
         private View(Collection<String> tags) {
-            host = new Author(tags);
+            tags.forEach(host::add);
             conclusionsOf(tags).forEach(own::add);
             resources = tags.stream()
                     .flatMap(tag -> Fact.of(tag).stream())
@@ -285,16 +288,19 @@ public final class StatedFacts {
 
         private boolean counts(Source source) {
             String subject = nameOf(source.stated().subject());
-            if (source.author().providers.contains(judged)) {
-                return !resources.contains(subject)
-                        && OwnedIri.subjectOf(source.stated().object())
-                                .filter(OwnedIri::isProvider)
-                                .isEmpty();
+            String object = source.stated().object();
+            if (OwnedIri.subjectOf(object).isPresent() && nameOf(object).equals(judged)) {
+                return false; // it leads to one version, and this one's own links are in its tags
             }
-            return !resources.contains(subject)
-                    || subject.equals(judged)
-                    || OwnedIri.subjectOf(source.stated().subject()).isPresent()
-                    || !host.claimOn(subject).isCopiedBy(source.author().claimOn(subject));
+            return OwnedIri.subjectOf(source.stated().subject()).isPresent()
+                    ? !subject.equals(judged)
+                    : !isHidden(subject, source.author());
+        }
+
+        private boolean isHidden(String resource, Author service) {
+            return resources.contains(resource)
+                    && (service.providers.contains(judged)
+                            || (!resource.equals(judged) && host.claimOn(resource).isCopiedBy(service.claimOn(resource))));
         }
 
         private List<Fact> find(Optional<String> subject, String predicate, Optional<String> object) {

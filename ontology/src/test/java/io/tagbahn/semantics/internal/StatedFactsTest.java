@@ -42,8 +42,8 @@ final class StatedFactsTest {
                 TermClosure.withDerived(List.of(), OntologyScope.EVERYTHING, ReasonerSetup.Derivation.NONE),
                 Set.of(NS + "offers", NS + "status", NS + "rating"),
                 () -> {});
-        facts.addTags(acme);
-        facts.addTags(statements(ofOtherHost));
+        facts.addTags("acme", acme);
+        facts.addTags("other", statements(ofOtherHost));
 
         assertThat(facts.viewOf(acme)
                         .matches("<" + NS + "acme>", statements(patterns))

@@ -112,7 +112,7 @@ final class PatternImpact {
         stated.addOntologyFacts(definitions.facts(key.side()));
         comparison.replay().groups().stream()
                 .filter(group -> group.namespace().equals(key.namespace()))
-                .forEach(group -> stated.addTags(group.tags()));
+                .forEach(group -> stated.addTags(group.service(), group.tags()));
         return stated;
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Match;
@@ -77,19 +78,24 @@ record FactHosts(Set<String> statements, Map<String, MatchResult> providers, Set
         Map<String, Set<InstanceId>> byStatement = new HashMap<>();
         Map<String, Set<InstanceId>> byProvider = new HashMap<>();
         Set<String> drained = new HashSet<>();
+        Map<InstanceId, ServiceName> services = new HashMap<>();
+        Function<Instance, InstanceId> note = host -> {
+            services.put(host.id(), host.serviceName());
+            return host.id();
+        };
         Predicate<String> isDrained = tag -> hostsOf.apply(tag)
                 .filter(hosts -> hosts.stream().noneMatch(host -> host.canTakeCalls() && !leaving.contains(host.id())))
                 .isPresent();
         for (FactHosts each : all) {
             each.statements.forEach(statement -> hostsOf.apply(statement)
                     .ifPresent(hosts -> byStatement.put(
-                            statement, hosts.stream().map(Instance::id).collect(Collectors.toSet()))));
+                            statement, hosts.stream().map(note).collect(Collectors.toSet()))));
             each.providers.forEach((provider, tags) -> {
                 Set<InstanceId> ids = byProvider.computeIfAbsent(provider, _ -> new HashSet<>());
                 for (Match match : tags.matches()) {
                     hostsOf.apply(match.tag()).orElse(List.of()).stream()
                             .filter(host -> tags.admits(match, host))
-                            .forEach(host -> ids.add(host.id()));
+                            .forEach(host -> ids.add(note.apply(host)));
                 }
             });
             for (String source : each.compared) {
@@ -101,6 +107,6 @@ record FactHosts(Set<String> statements, Map<String, MatchResult> providers, Set
                 }
             }
         }
-        return graph.findDisputes(byStatement, byProvider, drained);
+        return graph.findDisputes(byStatement, byProvider, services, drained);
     }
 }

@@ -109,6 +109,8 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
     /** The ports of the hosts that were deregistered, as opposed to lost. */
     final Set<Integer> withdrawn = new HashSet<>();
 
+    private final Map<Integer, InstanceId> lastIds = new HashMap<>();
+
     /** The ports of the hosts that are hidden only because they fail a health check. */
     private final Set<Integer> failing = new HashSet<>();
 
@@ -186,6 +188,7 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
 
     void register(Instance instance, String... tags) {
         int port = instance.port();
+        lastIds.put(port, instance.id());
         failing.remove(port);
         List<String> spellings =
                 Stream.of(tags).map(tag -> Tag.parse(tag).spelling()).toList();
@@ -397,7 +400,7 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
                             .map(host -> host.instance().port())
                     : failing.stream();
             return Stream.concat(withdrawn.stream(), hidden)
-                    .map(port -> SimulatedClient.instance("pay", port).id())
+                    .map(port -> lastIds.getOrDefault(port, SimulatedClient.instance("pay", port).id()))
                     .filter(ids::contains)
                     .toList();
         });

@@ -142,7 +142,7 @@ final class OracleSimulationTest {
         hosts.put(port, host);
         drained.remove(port);
         inference.node.withdrawn.remove(port);
-        inference.node.register(port, host.tags().toArray(String[]::new));
+        inference.node.register(host.written().service(), port, host.tags().toArray(String[]::new));
     }
 
     private void change() {
@@ -156,7 +156,7 @@ final class OracleSimulationTest {
                 drained.add(port);
                 inference.node.withdrawn.add(port);
                 inference.node.register(
-                        SimulatedClient.instance("pay", port).withStatus(InstanceStatus.DRAINING),
+                        SimulatedClient.instance(host.written().service(), port).withStatus(InstanceStatus.DRAINING),
                         host.tags().toArray(String[]::new));
             }
             default -> {

@@ -258,7 +258,7 @@ final class OwnStatementsTest {
     @Test
     void anotherHostsTagAboutAProviderAlsoCountsThroughItsOriginalIri() {
         node.register(1, TestShop.offer("acme", 1));
-        node.register(2, fact(":acme :auditedBy :auditor"));
+        node.register("audit", 2, fact(":acme :auditedBy :auditor"));
         String link = "<http://www.w3.org/ns/prov#specializationOf>";
 
         assertThat(ports(answer(inference.follow(selector("{ ?provider :auditedBy [] }")))))

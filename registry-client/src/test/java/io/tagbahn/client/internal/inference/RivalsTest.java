@@ -8,6 +8,7 @@ import static io.tagbahn.client.TestShop.selector;
 import static io.tagbahn.client.internal.inference.SimulatedInference.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import io.tagbahn.client.SimulatedClient;
 import io.tagbahn.client.TestShop;
 import io.tagbahn.model.InstanceStatus;
@@ -65,13 +66,13 @@ final class RivalsTest {
     private void register(int port, String... tags) {
         registered.put(port, tags);
         inference.node.withdrawn.remove(port);
-        inference.node.register(port, tags);
+        inference.node.register("service" + port, port, tags);
     }
 
     private void drain(int port) {
         inference.node.withdrawn.add(port);
         inference.node.register(
-                SimulatedClient.instance("pay", port).withStatus(InstanceStatus.DRAINING),
+                SimulatedClient.instance("service" + port, port).withStatus(InstanceStatus.DRAINING),
                 Objects.requireNonNull(registered.get(port)));
     }
 
@@ -141,6 +142,20 @@ final class RivalsTest {
 
         assertThat(selected(selector("{ ?provider :auditedBy [] ; :offers [ :auditedBy [] ; :fee 1 ] }")))
                 .containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {":acme", ":giro"})
+    void newHostLendsNothingWhileItsOtherTagsAreOnTheirWay(String provider) {
+        register(1, Form.DESCRIPTION.payment(":acme", ":offer", 9));
+        register(2, Form.DESCRIPTION.payment(":giro", ":offer", 8));
+        LiveQuery live = inference.follow(selector("{ ?provider :offers/:fee 1 }"));
+        String[] next = Form.DESCRIPTION.payment(provider, ":offer", 1);
+        Stream.of(next).filter(tag -> tag.contains("~d")).forEach(inference.node.delayed::add);
+
+        inference.node.register(provider.equals(":acme") ? "service1" : "service2", 3, next);
+
+        inference.throughout(SETTLED, () -> assertThat(ports(answer(live))).isEmpty());
     }
 
     static Stream<Arguments> comparisons() {

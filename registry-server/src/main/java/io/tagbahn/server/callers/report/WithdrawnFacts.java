@@ -36,11 +36,12 @@ final class WithdrawnFacts {
     void add(RegistrationView registration, boolean isTarget) {
         if (registration.instance().namespace().equals(namespace)) {
             boolean remains = !isTarget && WithdrawalReplay.isAvailable(registration);
+            String service = registration.instance().serviceName().value();
             if (isTarget || remains) {
-                before.addTags(registration.tags());
+                before.addTags(service, registration.tags());
             }
             if (remains) {
-                after.addTags(registration.tags());
+                after.addTags(service, registration.tags());
             }
         }
     }
