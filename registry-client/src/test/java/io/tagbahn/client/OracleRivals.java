@@ -86,7 +86,8 @@ final class OracleRivals {
         boolean hasCopy = !resource.equals(term(host.provider()))
                 && service.stream().anyMatch(other -> refersTo(other, resource))
                 && service.stream()
-                        .anyMatch(other -> !Collections.disjoint(propertiesOf(other, resource), propertiesOf(host, resource)));
+                        .anyMatch(other ->
+                                !Collections.disjoint(propertiesOf(other, resource), propertiesOf(host, resource)));
         return !hasCopy && service.stream().noneMatch(other -> other.provider().equals(host.provider()));
     }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal;
 
-import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.description.NamedParts;
 import io.tagbahn.semantics.internal.local.FactGroups;
@@ -254,7 +254,8 @@ final class DisputeFinder {
     Disputes find(
             Map<String, Set<InstanceId>> hostsByStatement,
             Map<String, Set<InstanceId>> hostsByProvider,
-Map<InstanceId, ServiceName> services, Set<String> drained) {
+            Map<InstanceId, ServiceName> services,
+            Set<String> drained) {
         return new DisputeSearch(own, versions, hostsByStatement, hostsByProvider, services)
                 .find(
                         open.stream()

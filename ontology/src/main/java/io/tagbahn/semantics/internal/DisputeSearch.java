@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal;
 
-import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.semantics.internal.description.NamedParts;
 import io.tagbahn.semantics.internal.description.OwnedIri;
 import io.tagbahn.semantics.internal.view.Versions;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -47,8 +46,9 @@ final class DisputeSearch {
             OwnStatements own,
             Versions versions,
             Map<String, Set<InstanceId>> hostsByStatement,
-            Map<String, Set<InstanceId>> hostsByProvider, Map<InstanceId, ServiceName> services) {
- this.services = services;
+            Map<String, Set<InstanceId>> hostsByProvider,
+            Map<InstanceId, ServiceName> services) {
+        this.services = services;
         this.own = own;
         this.versions = versions;
         this.hostsByStatement = hostsByStatement;
@@ -79,10 +79,13 @@ final class DisputeSearch {
     private void readAuthors(Node resource, List<String> links) {
         List<String> statements = own.shared().about(resource);
         Map<ServiceName, Set<String>> byService = new HashMap<>();
-        Stream.concat(statements.stream(), links.stream()).forEach(tag -> hostsOf(tag).forEach(host -> {
-            tagsByHost.computeIfAbsent(host, _ -> new HashSet<>()).add(tag);
-            byService.computeIfAbsent(services.get(host), _ -> new HashSet<>()).add(tag);
-        }));
+        Stream.concat(statements.stream(), links.stream())
+                .forEach(tag -> hostsOf(tag).forEach(host -> {
+                    tagsByHost.computeIfAbsent(host, _ -> new HashSet<>()).add(tag);
+                    byService
+                            .computeIfAbsent(services.get(host), _ -> new HashSet<>())
+                            .add(tag);
+                }));
         // Beyond the limit, any host may have made a link.
         boolean lacksLinks = !hostsByStatement.keySet().containsAll(links);
         Map<PartClaim, Map<ServiceName, Set<String>>> byClaim = new HashMap<>();
@@ -201,7 +204,8 @@ final class DisputeSearch {
             PartClaim claim = claimOf(resource, tags);
             authors.getOrDefault(resource, Map.of()).forEach((other, byService) -> {
                 if (resource.equals(name) || !claim.isCopiedBy(other)) {
-                    byService.forEach((service, stated) -> statements.addAll(ofVersions.contains(service) ? Set.of() : stated));
+                    byService.forEach(
+                            (service, stated) -> statements.addAll(ofVersions.contains(service) ? Set.of() : stated));
                 }
             });
         });

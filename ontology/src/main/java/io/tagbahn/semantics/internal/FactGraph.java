@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal;
 
-import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Term;
 import io.tagbahn.semantics.ReasoningLimits;
 import io.tagbahn.semantics.SparqlSelector;
@@ -174,7 +174,8 @@ public final class FactGraph {
     public Disputes findDisputes(
             Map<String, Set<InstanceId>> hostsByStatement,
             Map<String, Set<InstanceId>> hostsByProvider,
-            Map<InstanceId, ServiceName> services, Set<String> drained) {
+            Map<InstanceId, ServiceName> services,
+            Set<String> drained) {
         return finder().find(hostsByStatement, hostsByProvider, services, drained);
     }
 

@@ -175,7 +175,9 @@ final class HostViews {
                         .toList();
                 own.put(base.name(), new Own(List.of(base.name()), ofVersion, /* hasAxioms= */ false));
             } else {
-                own.put(resource, new Own(subjects, List.copyOf(triples), described != null && isCopy && described.hasAxioms()));
+                own.put(
+                        resource,
+                        new Own(subjects, List.copyOf(triples), described != null && isCopy && described.hasAxioms()));
             }
         });
         HostGroup hosts = group.hosts().orElse(null);

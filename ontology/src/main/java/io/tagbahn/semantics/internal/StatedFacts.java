@@ -123,8 +123,8 @@ public final class StatedFacts {
     public void addTags(String service, Collection<String> tags) {
         checkDeadline.run();
         if (tags.stream().noneMatch(this::reads)) {
- return;
-}
+            return;
+        }
         Author author = services.computeIfAbsent(service, _ -> new Author());
         for (String tag : tags) {
             Fact stated = author.add(tag) ? Fact.of(tag).orElse(null) : null;
@@ -300,7 +300,8 @@ public final class StatedFacts {
         private boolean isHidden(String resource, Author service) {
             return resources.contains(resource)
                     && (service.providers.contains(judged)
-                            || (!resource.equals(judged) && host.claimOn(resource).isCopiedBy(service.claimOn(resource))));
+                            || (!resource.equals(judged)
+                                    && host.claimOn(resource).isCopiedBy(service.claimOn(resource))));
         }
 
         private List<Fact> find(Optional<String> subject, String predicate, Optional<String> object) {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Match;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.DisputableFacts;
 import io.tagbahn.semantics.internal.Disputes;
@@ -88,8 +88,8 @@ record FactHosts(Set<String> statements, Map<String, MatchResult> providers, Set
                 .isPresent();
         for (FactHosts each : all) {
             each.statements.forEach(statement -> hostsOf.apply(statement)
-                    .ifPresent(hosts -> byStatement.put(
-                            statement, hosts.stream().map(note).collect(Collectors.toSet()))));
+                    .ifPresent(hosts ->
+                            byStatement.put(statement, hosts.stream().map(note).collect(Collectors.toSet()))));
             each.providers.forEach((provider, tags) -> {
                 Set<InstanceId> ids = byProvider.computeIfAbsent(provider, _ -> new HashSet<>());
                 for (Match match : tags.matches()) {

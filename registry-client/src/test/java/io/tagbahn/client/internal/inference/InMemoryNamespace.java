@@ -400,7 +400,8 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
                             .map(host -> host.instance().port())
                     : failing.stream();
             return Stream.concat(withdrawn.stream(), hidden)
-                    .map(port -> lastIds.getOrDefault(port, SimulatedClient.instance("pay", port).id()))
+                    .map(port -> lastIds.getOrDefault(
+                            port, SimulatedClient.instance("pay", port).id()))
                     .filter(ids::contains)
                     .toList();
         });

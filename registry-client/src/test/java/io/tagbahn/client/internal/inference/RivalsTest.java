@@ -8,7 +8,6 @@ import static io.tagbahn.client.TestShop.selector;
 import static io.tagbahn.client.internal.inference.SimulatedInference.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import io.tagbahn.client.SimulatedClient;
 import io.tagbahn.client.TestShop;
 import io.tagbahn.model.InstanceStatus;
@@ -27,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Only a provider's other versions and the other copies of its parts are hidden from it, and only hosts that are up are its rivals. */
 final class RivalsTest {
