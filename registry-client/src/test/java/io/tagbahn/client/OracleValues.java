@@ -96,7 +96,8 @@ public final class OracleValues {
                     LocalDate.ofInstant(instantOf(operand), zone) + zone.getId(), XSDDatatype.XSDdate);
         } else if (has(operand, XSDDatatype.XSDdate) && has(other, XSDDatatype.XSDdate)) {
             // SPARQL compares the instants at which two dates begin, whereas Jena rounds those to days.
-            String start = new StringBuilder(withZone(operand)).insert(10, "T00:00:00").toString();
+            String start =
+                    new StringBuilder(withZone(operand)).insert(10, "T00:00:00").toString();
             return NodeFactory.createLiteralDT(start, XSDDatatype.XSDdateTime);
         } else if (has(operand, XSDDatatype.XSDdate)) {
             return NodeFactory.createLiteralDT(withZone(operand), XSDDatatype.XSDdate);
