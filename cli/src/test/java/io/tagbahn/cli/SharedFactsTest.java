@@ -83,7 +83,7 @@ final class SharedFactsTest {
             ?provider :certifiedBy :auditor                            | acme certifiedBy auditor | far in EU | false
             ?provider :via/:in ?area BIND (STR(?area) AS ?label)       | bank in EU       | bank in US       | true
             ?provider :via/:in ?area BIND (?area = :EU AS ?ok) FILTER (?ok) | bank in EU  | bank in US       | false
-            ?provider :via ?bank OPTIONAL { ?bank :in ?area }          | bank in EU       | far in EU        | true
+            ?provider :via ?bank OPTIONAL { ?bank :in []    }          | bank in EU       | far in EU        | true
             ?provider :via ?bank FILTER NOT EXISTS { ?bank :in :US }   | bank in EU       | far in US        | true
             """)
     void hostStaysOnlyIfASelectionNeedsItsFact(String query, String leaving, String staying, boolean isSafe) {

@@ -19,10 +19,16 @@ final class AnsweredQueries {
     /** The hashes of the texts. */
     private final Set<Integer> passed = ConcurrentHashMap.newKeySet();
 
+    private final int max;
+
+    AnsweredQueries(int max) {
+        this.max = max;
+    }
+
     /** @throws InvalidArgument if the query is refused */
     void check(SparqlSelector selector, FactGraph graph, Set<String> factTerms) {
         if (!selector.query().negatedIris().isEmpty()
-                && passed.size() < QUERIES_MAX
+                && passed.size() < max
                 && !passed.contains(selector.text().hashCode())) {
             graph.checkNegations(selector, factTerms);
             passed.add(selector.text().hashCode());

@@ -76,7 +76,12 @@ public final class NamespaceTags implements CatalogMirror.Listener {
     private @Nullable Map<String, Boolean> changedDuringRun;
 
     public NamespaceTags(ClientContext client, OntologySource ontologies, OwnerThread thread) {
-        this(client, ontologies, thread, new ReasonerPace(client.nanos().getAsLong()), new AnsweredQueries());
+        this(
+                client,
+                ontologies,
+                thread,
+                new ReasonerPace(client.nanos().getAsLong()),
+                new AnsweredQueries(AnsweredQueries.QUERIES_MAX));
     }
 
     private NamespaceTags(
