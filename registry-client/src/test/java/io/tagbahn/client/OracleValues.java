@@ -88,19 +88,14 @@ public final class OracleValues {
         return text.matches(".*(Z|[+-]\\d\\d:\\d\\d)") ? text : text + "Z";
     }
 
-    /** Converts an operand to what it means beside the other one. A time becomes the date that it has in the zone of a date. */
+    /** Converts an operand to what it means beside the other one. Beside a date, only the day in the zone of that date counts. */
     private static Node beside(Node operand, Node other) {
         if (has(operand, XSDDatatype.XSDdateTime) && has(other, XSDDatatype.XSDdate)) {
             ZoneOffset zone = ZoneOffset.from(DateTimeFormatter.ISO_OFFSET_DATE.parse(withZone(other)));
             return NodeFactory.createLiteralDT(
-                    LocalDate.ofInstant(instantOf(operand), zone) + zone.getId(), XSDDatatype.XSDdate);
-        } else if (has(operand, XSDDatatype.XSDdate) && has(other, XSDDatatype.XSDdate)) {
-            // SPARQL compares the instants at which two dates begin, whereas Jena rounds those to days.
-            String start =
-                    new StringBuilder(withZone(operand)).insert(10, "T00:00:00").toString();
-            return NodeFactory.createLiteralDT(start, XSDDatatype.XSDdateTime);
+                    LocalDate.ofInstant(instantOf(operand), zone).toString(), XSDDatatype.XSDdate);
         } else if (has(operand, XSDDatatype.XSDdate)) {
-            return NodeFactory.createLiteralDT(withZone(operand), XSDDatatype.XSDdate);
+            return NodeFactory.createLiteralDT(operand.getLiteralLexicalForm().substring(0, 10), XSDDatatype.XSDdate);
         }
         return has(operand, XSDDatatype.XSDdateTime) ? oneForm(operand) : asNumber(operand);
     }

@@ -65,6 +65,8 @@ class OneOrderTest {
             '2030-01-01T12:00:00'^^xsd:dateTime   | =  | '2030-01-01'^^xsd:date                 | true
             '2030-01-01+02:00'^^xsd:date          | <  | '2030-01-01T22:00:00Z'^^xsd:dateTime   | true
             '2030-01-01T12:00:00'^^xsd:dateTime   | >  | '2030-01-01T11:59:59Z'^^xsd:dateTime   | true
+            '2030-01-01+02:00'^^xsd:date          | >= | '2030-01-01'^^xsd:date                 | true
+            '2030-01-02+02:00'^^xsd:date          | =  | '2030-01-01'^^xsd:date                 | false
             '08:00:00+10:00'^^xsd:time            | <  | '12:00:00+10:00'^^xsd:time             | true
             '12:00:00'^^xsd:time                  | >  | '2030'^^xsd:gYear                      | error
             'P1M'^^xsd:duration                   | >  | 'P30D'^^xsd:duration                   | error

@@ -3,8 +3,10 @@ package io.tagbahn.semantics.internal.sparql;
 
 import io.tagbahn.semantics.internal.sparql.SortKey.Tier;
 import java.math.BigDecimal;
+import java.time.LocalDate;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import javax.xml.datatype.XMLGregorianCalendar;
 import org.apache.jena.sparql.expr.E_Equals;
 import org.apache.jena.sparql.expr.E_NotEquals;
 import org.apache.jena.sparql.expr.ExprEvalException;
@@ -14,7 +16,7 @@ import org.apache.jena.sparql.expr.NodeValue;
 
 /**
  * Compares two values in a selector's expressions, by their {@link SortKey}s. It differs from sorting only where two values have no
- * order: those of different kinds, and a date and a time on that day, which are equal.
+ * order: those of different kinds, and a date and any other value on that day, which are equal.
  */
 final class ValueOrder {
 
@@ -105,6 +107,9 @@ final class ValueOrder {
     }
 
     private static int compareOnScale(SortKey one, SortKey other) {
+        if (one.isDay() && other.isDay()) {
+            return dayOf(one).compareTo(dayOf(other));
+        }
         BigDecimal first = Objects.requireNonNull(one.number());
         BigDecimal second = Objects.requireNonNull(other.number());
         int order = first.compareTo(second);
@@ -112,5 +117,11 @@ final class ValueOrder {
                 && (order < 0 ? one : other).isDay()
                 && first.subtract(second).abs().compareTo(DAY_SECONDS) < 0;
         return isSameDay ? 0 : order;
+    }
+
+    /** Two dates compare without their zones, so that a date in any zone is still valid on the same day in UTC. */
+    private static LocalDate dayOf(SortKey date) {
+        XMLGregorianCalendar day = Objects.requireNonNull(date.value()).getDateTime();
+        return LocalDate.of(day.getYear(), day.getMonth(), day.getDay());
     }
 }
