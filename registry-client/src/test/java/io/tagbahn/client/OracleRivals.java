@@ -128,7 +128,10 @@ final class OracleRivals {
         List<String> parts = new ArrayList<>();
         RANKING.matcher(where).results().forEach(ranking -> parts.add(ranking.group(1)));
         RIVAL_DAYS.matcher(where).results().forEach(rivals -> parts.add(rivals.group()));
-        RIVAL_OFFERS.matcher(where).results().forEach(_ -> parts.add(":offers ? :currency ? :fee ?"));
+        RIVAL_OFFERS.matcher(where).results().forEach(rivals -> {
+            boolean isAggregate = where.startsWith(") { ", rivals.start() - 4);
+            parts.add(":offers ? :fee ?" + (isAggregate ? " :currency ?" : ""));
+        });
         List<Triple> patterns = COMPARED.matcher(String.join(" ", parts))
                 .results()
                 .map(pattern -> pattern.group(1) != null

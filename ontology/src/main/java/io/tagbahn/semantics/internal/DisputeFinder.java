@@ -129,7 +129,7 @@ final class DisputeFinder {
     }
 
     DisputableFacts disputable(SparqlSelector selector) {
-        if (open.isEmpty() && selector.query().compared().isEmpty()) {
+        if (open.isEmpty() && !selector.query().mayCompare()) {
             return DisputableFacts.NONE;
         }
         if (byQuery.size() >= QUERIES_MAX) {
@@ -184,7 +184,7 @@ final class DisputeFinder {
                 providers.add(description);
             }
         });
-        Map<Triple, List<String>> compared = sourcesOf(query.compared());
+        Map<Triple, List<String>> compared = sourcesOf(query.compared(this::overlap));
         Set<String> sources = compared.values().stream().flatMap(List::stream).collect(Collectors.toSet());
         boolean knowsRivals = sources.size() <= STATEMENTS_MAX;
         for (String source : knowsRivals ? sources : Set.<String>of()) {
@@ -200,6 +200,13 @@ final class DisputeFinder {
                 providers,
                 knowsRivals ? compared : Map.of(),
                 fits && knowsRivals);
+    }
+
+    private boolean overlap(Node oneClass, Node otherClass) {
+        Triple hasOther = Triple.create(Node.ANY, RDF.Nodes.type, otherClass);
+        return versions.synonyms().spellingsOf(oneClass).stream()
+                .flatMap(type -> graph.stream(Node.ANY, RDF.Nodes.type, type))
+                .anyMatch(typed -> reads(hasOther, typed.getSubject()));
     }
 
     private List<String> linksOf(Node resource) {

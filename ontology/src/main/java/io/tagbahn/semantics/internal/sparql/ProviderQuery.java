@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -77,7 +78,8 @@ public final class ProviderQuery {
     private final RowOrder order;
     private final Comparisons comparisons;
     private final PatternParameters patternParameters;
-    private final Set<Triple> compared;
+    private final RivalPatterns rivals;
+    private final boolean mayCompare;
 
     /** The last result of {@link #among} that was not this query, with its probes. */
     private volatile Map.@Nullable Entry<Set<Negations.Probe>, ProviderQuery> doubting;
@@ -133,7 +135,8 @@ public final class ProviderQuery {
         Set<String> parameters = new HashSet<>(terms.read);
         parameters.removeIf(this::isSetByQuery);
         this.comparisons = Comparisons.of(order.rows, parameters);
-        this.compared = new RivalPatterns(unsorted).compared();
+        this.rivals = new RivalPatterns(unsorted);
+        this.mayCompare = !rivals.compared((_, _) -> true).isEmpty();
         this.patternParameters = new PatternParameters(unsorted, terms);
         this.algebra = query.hasOrderBy() ? comparisons.whole : replace(rows, unsorted, comparisons.whole);
     }
@@ -240,9 +243,18 @@ public final class ProviderQuery {
         return Collections.unmodifiableList(terms.steps);
     }
 
-    /** Returns the properties and classes by which the query compares providers with their rivals, as patterns. */
-    public Set<Triple> compared() {
-        return compared;
+    /** Returns whether {@link #compared} has a pattern for any graph. */
+    public boolean mayCompare() {
+        return mayCompare;
+    }
+
+    /**
+     * Returns the properties and classes by which the query compares providers with their rivals, as patterns.
+     *
+     * @param overlap tests whether some resource has both of two classes
+     */
+    public Set<Triple> compared(BiPredicate<Node, Node> overlap) {
+        return rivals.compared(overlap);
     }
 
     /** Returns whether an IRI is generated, or is the link from such an IRI to the original one. */

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Node;
@@ -31,6 +32,9 @@ import org.apache.jena.vocabulary.RDF;
 /**
  * Tells the patterns about {@code ?provider} from those about its rivals. The latter are not connected to {@code ?provider}, or are in a
  * subquery that has a {@code LIMIT} or does not select {@code ?provider}. Immutable once constructed.
+ *
+ * <p>A third party may use the same properties as providers, and its bans or rates must outlast its hosts. So patterns are not about
+ * rivals if they start at a named resource, or require a class that no provider has.
  */
 final class RivalPatterns {
 
@@ -67,7 +71,14 @@ final class RivalPatterns {
         };
         List<Triple> steps = new QueryTerms(Transformer.transform(withoutSubqueries, rows)).steps;
         own.addAll(connected(own, steps));
-        steps.forEach(step -> (own.contains(step.getSubject()) ? ofProvider : ofRivals).add(step));
+        for (Triple step : steps) {
+            if (own.contains(step.getSubject())) {
+                ofProvider.add(step);
+            } else if (!own.contains(
+                    step.getObject())) { // a join, such as a ban on the provider's country, compares nothing
+                ofRivals.add(step);
+            }
+        }
     }
 
     private Op remove(Op subquery, List<Triple> steps) {
@@ -117,12 +128,36 @@ final class RivalPatterns {
     /**
      * Returns the properties and classes by which the query compares providers, as patterns without variables. A fixed value, as in
      * {@code :suspended true}, is a condition rather than a comparison.
+     *
+     * @param overlap tests whether some resource has both of two classes
      */
-    Set<Triple> compared() {
-        Set<Triple> compared = widen(ofRivals).collect(Collectors.toCollection(HashSet::new));
-        compared.retainAll(widen(ofProvider).toList());
-        widen(limited).forEach(compared::add);
-        return Set.copyOf(compared);
+    Set<Triple> compared(BiPredicate<Node, Node> overlap) {
+        Set<Node> named = connected(
+                ofRivals.stream().map(Triple::getSubject).filter(Node::isURI).collect(Collectors.toSet()), ofRivals);
+        Set<Triple> compared = widen(limited).collect(Collectors.toCollection(HashSet::new));
+        for (Triple theirs : ofRivals) {
+            for (Triple ours : ofProvider) {
+                if (ours.getPredicate().equals(theirs.getPredicate())
+                        && !named.contains(theirs.getSubject())
+                        && classesOf(theirs, ofRivals)
+                                .allMatch(type ->
+                                        classesOf(ours, ofProvider).allMatch(other -> overlap.test(type, other)))) {
+                    widen(List.of(theirs))
+                            .filter(widen(List.of(ours)).toList()::contains)
+                            .forEach(compared::add);
+                }
+            }
+        }
+        return compared;
+    }
+
+    /** Returns the classes that some patterns require of a pattern's subject. */
+    private static Stream<Node> classesOf(Triple pattern, List<Triple> patterns) {
+        return patterns.stream()
+                .filter(step -> step.getSubject().equals(pattern.getSubject())
+                        && step.getPredicate().equals(RDF.Nodes.type))
+                .map(Triple::getObject)
+                .filter(Node::isURI);
     }
 
     private static Stream<Triple> widen(List<Triple> steps) {

@@ -273,4 +273,47 @@ final class RivalsTest {
                         .diagnostics())
                 .anyMatch(text -> text.contains("more than 5000"));
     }
+
+    static Stream<Arguments> thirdParties() {
+        return Stream.of(
+                        "FILTER NOT EXISTS { [] :country ?country ; :bannedBy [] }",
+                        "MINUS { [] a :ban ; :country ?country }",
+                        "FILTER NOT EXISTS { [] a :ban ; :country ?banned FILTER (?banned = ?country) }",
+                        "FILTER NOT EXISTS { :audit :bans [ :country ?banned ] FILTER (?banned = ?country) }",
+                        "{ SELECT (MIN(?any) AS ?least) { [] a :ban ; :fee ?any } } FILTER (?fee > ?least)")
+                .flatMap(condition -> Stream.of(Form.values()).map(form -> Arguments.of(condition, form)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("thirdParties")
+    void drainedServiceThatSharesAPropertyWithProvidersIsNoRival(String condition, Form form) {
+        register(1, form.tags(":acme a :payment", ":acme :country :IR", ":acme :fee 1"));
+        register(2, form.tags(":giro a :payment", ":giro :country :DE", ":giro :fee 2"));
+        register(
+                3,
+                form.tags(
+                        ":audit a :auditor",
+                        ":audit :bans :iran",
+                        ":iran a :ban",
+                        ":iran :bannedBy :un",
+                        ":iran :country :IR",
+                        ":iran :fee 1"));
+
+        drain(3);
+
+        assertThat(selected(selector("{ ?provider a :payment ; :country ?country ; :fee ?fee " + condition + " }")))
+                .containsExactly(2);
+    }
+
+    @Test
+    void drainedProviderOfAWiderClassIsStillARivalThatDropsOut() {
+        register(1, TestShop.offer("acme", 1));
+        register(2, TestShop.offer("giro", 2));
+
+        drain(1);
+
+        assertThat(selected(selector("{ ?provider a :card ; :offers/:fee ?fee"
+                        + " { SELECT (MIN(?any) AS ?fee) { [] a :payment ; :offers/:fee ?any } } }")))
+                .containsExactly(2);
+    }
 }
