@@ -25,6 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What callers and watches make of a query that lacks a value or a limit, or misspells a term, against a real node. */
 class SelectorMistakesTest {
@@ -136,12 +138,13 @@ class SelectorMistakesTest {
         }
     }
 
-    @Test
-    void unknownTermThatDiffersInItsDigitsIsNoMisspelling() {
-        client.register("pay", "10.0.0.1:3", describe(":third a :card ; :rated :tier1 ."));
+    @ParameterizedTest
+    @CsvSource({":tier1, :tier2", ":tier-a, :tier-b", ":zoneA, :zoneB", ":us-east, :us-west"})
+    void unknownSiblingOfAKnownTermIsNoMisspelling(String known, String unknown) {
+        client.register("pay", "10.0.0.1:3", describe(":third a :card ; :rated " + known + " ."));
 
         assertThat(ports(SemanticIndex.over(client, REASONING)
-                        .select(selector("{ ?provider a :card MINUS { ?provider :rated :tier2 } }"))))
+                        .select(selector("{ ?provider a :card MINUS { ?provider :rated " + unknown + " } }"))))
                 .containsExactly(1, 2, 3);
     }
 }

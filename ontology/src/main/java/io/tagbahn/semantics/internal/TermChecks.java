@@ -12,10 +12,12 @@ import io.tagbahn.semantics.internal.sparql.PatternKinds;
 import io.tagbahn.semantics.internal.view.SchemaOrg;
 import io.tagbahn.semantics.internal.view.Synonyms;
 import io.tagbahn.semantics.internal.view.Views;
+import io.tagbahn.text.Suggestions;
 import io.tagbahn.text.TermWarnings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.jena.atlas.iterator.Iter;
 import org.apache.jena.graph.Graph;
@@ -35,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the likely mistakes in the terms of a selector, for one {@link FactGraph}. Thread-safe. */
 final class TermChecks {
+
+    private static final Pattern SERIAL = Pattern.compile("\\d|(?<=[-_.])[a-zA-Z]$|(?<=[a-z])[A-Z]$");
 
     /**
      * @param unknownTerms see {@link Providers#unknownTerms}
@@ -153,13 +158,23 @@ final class TermChecks {
                 .noneMatch(isInFacts.or(this::knows));
     }
 
-    /** Terms that differ only in their digits, such as two tiers, are siblings and no misspellings. */
+    /** Terms such as {@code tier1} and {@code tier2}, {@code zone-a} and {@code zone-b}, or {@code east} and {@code west} are no misspellings. */
+    private static boolean areSiblings(String one, String other) {
+        String first = one.substring(Vocabulary.namespaceLength(one));
+        String second = other.substring(Vocabulary.namespaceLength(other));
+        return !first.equalsIgnoreCase(second)
+                && (SERIAL.matcher(first)
+                                .replaceAll("")
+                                .equals(SERIAL.matcher(second).replaceAll(""))
+                        || Suggestions.edits(first.toLowerCase(Locale.ROOT), second.toLowerCase(Locale.ROOT), 1) > 1);
+    }
+
     void checkNegations(SparqlSelector selector, Set<String> factTerms) {
         for (String term : selector.query().negatedIris()) {
             Optional<String> meant = Optional.of(term)
                     .filter(_ -> isUnknown(term, factTerms::contains))
                     .flatMap(_ -> nearest(term, factTerms, factTerms::contains))
-                    .filter(other -> !other.replaceAll("\\d", "").equals(term.replaceAll("\\d", "")));
+                    .filter(other -> !areSiblings(term, other));
             if (meant.isPresent()) {
                 throw new InvalidArgument(
                         FactGraph.NEGATION,

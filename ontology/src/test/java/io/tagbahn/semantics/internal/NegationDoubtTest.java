@@ -180,4 +180,15 @@ class NegationDoubtTest {
     private static Budget budget() {
         return new Budget(100_000, () -> 0, Duration.ofSeconds(1), () -> new InvalidArgument("query", "too slow"));
     }
+
+    @ParameterizedTest
+    @CsvSource({":unlimited, capped closed", "0, capped open"})
+    void numberAndIriAreNeverMeantAsEachOther(String excluded, String expected) {
+        FactGraph graph = TestFacts.graphOf(List.of(
+                ":capped a :card ; :limit 5 .", ":closed a :card ; :limit 0 .", ":open a :card ; :limit :unlimited ."));
+        String where = "{ ?provider a :card MINUS { ?provider :limit " + excluded + " } }";
+
+        assertThat(String.join(" ", TestFacts.names(TestFacts.select(graph, where))))
+                .isEqualTo(expected);
+    }
 }

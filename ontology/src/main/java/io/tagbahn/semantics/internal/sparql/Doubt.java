@@ -155,7 +155,7 @@ final class Doubt extends ExprFunctionN {
     /** Returns whether a provider's value may be meant as a term of the query that it does not match. */
     private static boolean mayMean(NodeValue own, NodeValue given) {
         if (own.isIRI() || given.isIRI()) {
-            return own.isLiteral() || given.isLiteral();
+            return (own.isLiteral() || given.isLiteral()) && !own.isNumber() && !given.isNumber();
         } else if (given.isBoolean() && PatternKinds.isText(own)) {
             return !own.asString().equalsIgnoreCase(Boolean.toString(!given.getBoolean()));
         }
