@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -57,6 +58,7 @@ class OneOrderTest {
             '1.10.0'                              | >  | '1.9'                                  | true
             '2.0.0'                               | <= | '2'                                    | true
             '2.0.0-rc1'                           | <  | 'v2.0.0'                               | true
+            '1.299.00'                            | <= | '20.00'                                | error
             '1.2.3'                               | <  | 5                                      | error
             '2030-01-01'^^xsd:date                | <  | '2030-01-01T23:59:59.9Z'^^xsd:dateTime | false
             '2030-01-01'^^xsd:date                | <  | '2030-01-02T00:00:00Z'^^xsd:dateTime   | true
@@ -117,7 +119,8 @@ class OneOrderTest {
             '1.9' '2.0.1'
             '1.9' '1.10' '1.9.1' 'latest'
             '1.9.0' '2.0.1' '2.0.1-rc1' 2
-            '0.25' 0.5 0.3 '1.299.00'
+            '0.25' 0.5 0.3 '1.2.3'
+            '9.50' '9.6' '1.299.00' '1.000.000'
             '2030-01-01T23:00:00'^^xsd:dateTime '2030-01-03'^^xsd:date '2030-01-02T01:00:00+01:00'^^xsd:dateTime
             'PT90M'^^xsd:duration 'P1Y'^^xsd:duration 'P30D'^^xsd:duration 'P1M'^^xsd:duration
             """)
@@ -186,5 +189,46 @@ class OneOrderTest {
 
         assertThat(TestFacts.names(selectFromStoredRows(graphOf("1 2 100"), selector)))
                 .containsExactly(expected.split(" "));
+    }
+
+    @Test
+    void providerWithManyRowsCannotTurnNumbersIntoVersions() {
+        assertThat(names(graphOf("2 1 '9.7.0','9.8.0','9.9.0'"), "{ ?provider :x ?x } ORDER BY ?x"))
+                .isEqualTo("b a c");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MAX(?x), b", "MIN(?x), b", "MAX(?x * 2), b"})
+    void wrongValueFailsItsOwnProvidersExtreme(String aggregate, String expected) {
+        String where = "{ ?provider :x ?x } GROUP BY ?provider HAVING (" + aggregate + " < 9)";
+
+        assertThat(names(graphOf("1,'high' 2,'3'"), where)).isEqualTo(expected);
+    }
+
+    @Test
+    void versionsOfOneProviderHaveAnExtreme() {
+        assertThat(names(graphOf("'1.9','2.0.1'"), "{ ?provider :x ?x } GROUP BY ?provider HAVING (MAX(?x) = '2.0.1')"))
+                .isEqualTo("a");
+    }
+
+    /** The one form of a value must not cost a provider the calls that the stated form would get. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            2.00 2.50 'free'                           | DATATYPE(?x) = xsd:decimal                                          | a b
+            2e0 2.5e0 'free'                           | xsd:double != DATATYPE(?x)                                          | c
+            '5'^^xsd:int 2.5                           | DATATYPE(?x) IN (xsd:int, xsd:string)                               | a
+            2.00 'free'                                | NOT EXISTS { ?provider :x ?y FILTER (DATATYPE(?y) NOT IN (xsd:decimal)) } | a
+            'PT2H'^^xsd:dayTimeDuration 2              | DATATYPE(?x) = xsd:dayTimeDuration                                  | a
+            2.00 2.50                                  | <http://jena.apache.org/ARQ/function#sprintf>('%.2f', ?x) = '2.00'  | a
+            2.00 3                                     | <http://jena.apache.org/ARQ/function#sprintf>('%03d', ?x) = '002'   | a
+            '123' '12a'                                | ?x + '-x' = '123-x'                                                 | a
+            '2030-01-01T12:00:00'^^xsd:dateTime        | xsd:dateTime('2030-01-02'^^xsd:date) - ?x = 'PT12H'^^xsd:duration   | a
+            '2030-01-01T12:00:00'^^xsd:dateTime        | '2030-01-03'^^xsd:date - xsd:date(?x) = 'P2D'^^xsd:duration         | a
+            '2030-01-02'^^xsd:date                     | ?x - '2030-01-01T12:00:00Z'^^xsd:dateTime = 'PT12H'^^xsd:duration   | a
+            '2030-01-02'^^xsd:date                     | STR(?x - 'P1D'^^xsd:duration) = '2030-01-01'                        | a
+            """)
+    void oneFormBreaksNoCondition(String values, String condition, String expected) {
+        assertThat(names(graphOf(values), "{ ?provider :x ?x FILTER (" + condition + ") }"))
+                .isEqualTo(expected);
     }
 }

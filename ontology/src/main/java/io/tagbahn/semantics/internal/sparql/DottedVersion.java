@@ -13,6 +13,9 @@ record DottedVersion(List<BigInteger> parts, String suffix) implements Comparabl
 
     private static final Pattern FORM = Pattern.compile("v?+(\\d++(?:(?:\\.\\d++)++|$))(.*+)");
 
+    /** Dots also separate the thousands of an amount, as in {@code 1.299.00}. */
+    private static final Pattern AMOUNT = Pattern.compile("[1-9]\\d{0,2}(?:\\.\\d{3})++(?:[.,]\\d\\d)?+");
+
     static @Nullable DottedVersion parse(String text) {
         Matcher form = FORM.matcher(text);
         return text.length() <= ValueOrder.NUMBER_CHARS_MAX && form.matches()
@@ -24,10 +27,12 @@ record DottedVersion(List<BigInteger> parts, String suffix) implements Comparabl
                 : null;
     }
 
-    /** Returns whether a text is a version with two dots or more, which cannot be meant as a decimal. */
+    /** Returns whether a text is a version with two dots or more, which cannot be meant as a number. */
     static boolean isCertain(String text) {
         DottedVersion version = text.indexOf('.') == text.lastIndexOf('.') ? null : parse(text);
-        return version != null && version.parts.size() > 2;
+        return version != null
+                && version.parts.size() > 2
+                && !AMOUNT.matcher(text).matches();
     }
 
     @Override

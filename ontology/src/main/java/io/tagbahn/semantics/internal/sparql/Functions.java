@@ -38,6 +38,7 @@ final class Functions extends FunctionRegistry {
     private static final Pattern ARITHMETIC = Pattern.compile("abs|ceiling|floor|round.*|numeric-.*|min|max|sqrt");
     private static final Pattern DIGITS = Pattern.compile("\\d+");
     private static final Pattern FORMAT_SPECIFIER = Pattern.compile("%[^a-zA-Z%]*+");
+    private static final Pattern INTEGER_SPECIFIER = Pattern.compile(FORMAT_SPECIFIER + "[doxX]");
 
     private static final Map<String, FunctionFactory> KNOWN = new HashMap<>(Map.ofEntries(
             Map.entry(AFN + "e", _ -> new e()),
@@ -114,7 +115,16 @@ final class Functions extends FunctionRegistry {
                     isArithmetic ? written.stream().map(ValueOrder::asNumber).toList() : written;
             budget.checkDeadline();
             budget.checkLength((long) estimateLength(values));
-            return function.exec(values);
+            return function.exec(name.equals("sprintf") ? withDecimals(values) : values);
+        }
+
+        /** The fee {@code 2.00} has become an integer, which {@code %.2f} does not accept. */
+        private static List<NodeValue> withDecimals(List<NodeValue> values) {
+            return INTEGER_SPECIFIER.matcher(values.getFirst().asString()).find()
+                    ? values
+                    : values.stream()
+                            .map(value -> value.isInteger() ? NodeValue.makeDecimal(value.getDecimal()) : value)
+                            .toList();
         }
 
         private double estimateLength(List<NodeValue> values) {

@@ -15,11 +15,10 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Node;
 import org.apache.jena.query.Query;
@@ -120,7 +119,7 @@ final class RowOrder {
 
     /** Reads the keys that have versions as such. The result is ready for {@link #warnings}, and then for {@link #sort}. */
     static List<Group> withVersions(List<Group> groups) {
-        return rankingOf(groups, Group::key, group -> group.rows().size())
+        return rankingOf(groups, Group::key, group -> group.rows().stream().map(Row::provider))
                 .map(ranked -> groups.stream()
                         .map(group -> new Group(ranked.apply(group.key()), group.rows()))
                         .toList())
@@ -188,7 +187,13 @@ final class RowOrder {
             }
             keyed.add(new Keyed(key, row));
         }
-        rankingOf(keyed, Keyed::key, _ -> 1)
+        rankingOf(
+                        keyed,
+                        Keyed::key,
+                        each -> Stream.of(
+                                each.row.contains(ProviderQuery.PROVIDER)
+                                        ? each.row.get(ProviderQuery.PROVIDER)
+                                        : each.row))
                 .ifPresent(ranked -> keyed.replaceAll(each -> new Keyed(ranked.apply(each.key), each.row)));
         // A heap sorts only as many rows as a LIMIT asks for.
         Queue<Keyed> heap = new PriorityQueue<>(Comparator.comparing(Keyed::key, comparatorOf(conditions))
@@ -197,19 +202,28 @@ final class RowOrder {
         return Stream.generate(heap::remove).limit(keyed.size()).map(Keyed::row).iterator();
     }
 
-    /** Returns a function that reads a key as a version where the rows {@linkplain SortKey#versionVote vote} for that, if they do for any. */
+    /**
+     * Returns a function that reads a key as a version where the providers {@linkplain SortKey#versionVote vote} for that, if they do for
+     * any. A provider with many rows counts once.
+     */
     private static <T> Optional<UnaryOperator<List<SortKey>>> rankingOf(
-            List<T> all, Function<T, List<SortKey>> keyOf, ToIntFunction<T> rows) {
-        long[] votes = new long[all.isEmpty() ? 0 : keyOf.apply(all.getFirst()).size()];
-        for (T each : all) {
-            for (int i = 0; i < votes.length; i++) {
-                votes[i] += (long) keyOf.apply(each).get(i).versionVote() * rows.applyAsInt(each);
-            }
+            List<T> all, Function<T, List<SortKey>> keyOf, Function<T, Stream<?>> providersOf) {
+        boolean[] hasVersions =
+                new boolean[all.isEmpty() ? 0 : keyOf.apply(all.getFirst()).size()];
+        for (int i = 0; i < hasVersions.length; i++) {
+            int position = i;
+            IntToLongFunction voters = vote -> all.stream()
+                    .filter(each -> keyOf.apply(each).get(position).versionVote() == vote)
+                    .flatMap(providersOf)
+                    .distinct()
+                    .count();
+            long inFavor = voters.applyAsLong(1);
+            hasVersions[i] = inFavor > 0 && inFavor > voters.applyAsLong(-1);
         }
-        return LongStream.of(votes).noneMatch(sum -> sum > 0)
+        return IntStream.range(0, hasVersions.length).noneMatch(i -> hasVersions[i])
                 ? Optional.empty()
-                : Optional.of(key -> IntStream.range(0, votes.length)
-                        .mapToObj(i -> votes[i] > 0 ? key.get(i).asVersion() : key.get(i))
+                : Optional.of(key -> IntStream.range(0, hasVersions.length)
+                        .mapToObj(i -> hasVersions[i] ? key.get(i).asVersion() : key.get(i))
                         .toList());
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.sparql;
 
+import java.util.EnumSet;
+import java.util.Set;
 import org.apache.jena.graph.Node;
 import org.apache.jena.sparql.engine.binding.Binding;
 import org.apache.jena.sparql.expr.Expr;
@@ -22,16 +24,20 @@ final class SelectorAggregate extends AggregatorBase {
 
     final Aggregator standard;
 
-    private SelectorAggregate(Aggregator standard) {
+    private final boolean isOfOneProvider;
+
+    private SelectorAggregate(Aggregator standard, boolean isOfOneProvider) {
         super(standard.getName(), /* isDistinct= */ false, standard.getExprList());
         this.standard = standard;
+        this.isOfOneProvider = isOfOneProvider;
     }
 
-    /** @param isOfOneProvider whether a group has only the rows of one provider, whose wrong value then fails its own average */
+    /** @param isOfOneProvider whether a group has only the rows of one provider, whose wrong value then fails its own aggregate */
     static Aggregator of(Aggregator written, boolean isOfOneProvider) {
         return switch (written instanceof SelectorAggregate ? "" : written.getName()) {
-            case "MIN", "MAX" -> new SelectorAggregate(written);
-            case "AVG" -> isOfOneProvider ? overNumbers(written) : new SelectorAggregate(overNumbers(written));
+            case "MIN", "MAX" -> new SelectorAggregate(written, isOfOneProvider);
+            case "AVG" ->
+                isOfOneProvider ? overNumbers(written) : new SelectorAggregate(overNumbers(written), isOfOneProvider);
             case "SUM" -> overNumbers(written);
             default -> written;
         };
@@ -69,14 +75,19 @@ final class SelectorAggregate extends AggregatorBase {
         private SortKey best = SortKey.UNBOUND;
         private SortKey bestVersion = SortKey.UNBOUND;
         private long versionVotes;
+        private final Set<SortKey.Tier> tiers = EnumSet.noneOf(SortKey.Tier.class);
+        private final Set<SortKey.Tier> tiersAsVersions = EnumSet.noneOf(SortKey.Tier.class);
 
         @Override
         public void accumulate(Binding row, FunctionEnv environment) {
             NodeValue value = ExprLib.evalOrNull(getExpr(), row, environment);
+            SortKey key = value == null ? SortKey.FAILED : SortKey.of(value);
+            SortKey version = key.asVersion();
+            tiers.add(key.tier());
+            tiersAsVersions.add(version.tier());
             if (value != null) {
-                SortKey key = SortKey.of(value);
                 best = better(key, best);
-                bestVersion = value.isString() ? better(key.asVersion(), bestVersion) : bestVersion;
+                bestVersion = value.isString() ? better(version, bestVersion) : bestVersion;
                 versionVotes += key.versionVote();
             }
         }
@@ -92,7 +103,8 @@ final class SelectorAggregate extends AggregatorBase {
 
         @Override
         public @Nullable NodeValue getValue() {
-            return (versionVotes > 0 ? bestVersion : best).value();
+            boolean isMixed = (versionVotes > 0 ? tiersAsVersions : tiers).size() > 1;
+            return isOfOneProvider && isMixed ? null : (versionVotes > 0 ? bestVersion : best).value();
         }
     }
 
@@ -103,7 +115,7 @@ final class SelectorAggregate extends AggregatorBase {
 
     @Override
     public Aggregator copy(ExprList arguments) {
-        return new SelectorAggregate(standard.copy(arguments));
+        return new SelectorAggregate(standard.copy(arguments), isOfOneProvider);
     }
 
     @Override

@@ -2,9 +2,11 @@
 package io.tagbahn.semantics.internal.sparql;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.semantics.internal.view.CanonicalTerms;
 import java.util.List;
 import java.util.Objects;
 import org.apache.jena.graph.Node;
+import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.query.Query;
 import org.apache.jena.shared.JenaException;
 import org.apache.jena.sparql.ARQConstants;
@@ -18,14 +20,23 @@ import org.apache.jena.sparql.algebra.op.OpSequence;
 import org.apache.jena.sparql.core.PathBlock;
 import org.apache.jena.sparql.core.TriplePath;
 import org.apache.jena.sparql.core.Var;
+import org.apache.jena.sparql.expr.E_Datatype;
+import org.apache.jena.sparql.expr.E_Equals;
 import org.apache.jena.sparql.expr.E_Function;
+import org.apache.jena.sparql.expr.E_NotEquals;
+import org.apache.jena.sparql.expr.E_NotOneOf;
 import org.apache.jena.sparql.expr.E_Now;
+import org.apache.jena.sparql.expr.E_OneOf;
+import org.apache.jena.sparql.expr.E_OneOfBase;
+import org.apache.jena.sparql.expr.E_SameTerm;
 import org.apache.jena.sparql.expr.Expr;
 import org.apache.jena.sparql.expr.ExprFunction0;
+import org.apache.jena.sparql.expr.ExprFunction2;
 import org.apache.jena.sparql.expr.ExprFunctionN;
 import org.apache.jena.sparql.expr.ExprList;
 import org.apache.jena.sparql.expr.ExprTransformCopy;
 import org.apache.jena.sparql.expr.ExprVar;
+import org.apache.jena.sparql.expr.NodeValue;
 import org.apache.jena.sparql.path.P_Link;
 import org.apache.jena.sparql.path.P_Seq;
 import org.apache.jena.sparql.path.P_ZeroOrMore1;
@@ -107,8 +118,36 @@ final class SelectorAlgebra {
         }
 
         @Override
+        public Expr transform(ExprFunction2 function, Expr one, Expr other) {
+            boolean isEquality = function instanceof E_Equals || function instanceof E_SameTerm;
+            if ((isEquality || function instanceof E_NotEquals)
+                    && (one instanceof E_Datatype || other instanceof E_Datatype)) {
+                return one instanceof E_Datatype
+                        ? testDatatype(one, List.of(other), isEquality)
+                        : testDatatype(other, List.of(one), isEquality);
+            }
+            return super.transform(function, one, other);
+        }
+
+        /** The fee {@code 2.00} has become an integer, and must still pass a test for {@code xsd:decimal}. */
+        private static Expr testDatatype(Expr datatype, List<Expr> written, boolean isAmong) {
+            ExprList wanted = new ExprList();
+            for (Expr type : written) {
+                if (type instanceof NodeValue constant && constant.isIRI()) {
+                    CanonicalTerms.datatypesOf(constant.asNode().getURI())
+                            .forEach(iri -> wanted.add(NodeValue.makeNode(NodeFactory.createURI(iri))));
+                } else {
+                    wanted.add(type);
+                }
+            }
+            return isAmong ? new E_OneOf(datatype, wanted) : new E_NotOneOf(datatype, wanted);
+        }
+
+        @Override
         public Expr transform(ExprFunctionN function, ExprList arguments) {
-            if (function instanceof E_Function) {
+            if (function instanceof E_OneOfBase && arguments.get(0) instanceof E_Datatype datatype) {
+                return testDatatype(datatype, arguments.tail(1).getList(), function instanceof E_OneOf);
+            } else if (function instanceof E_Function) {
                 String iri = function.getFunctionIRI();
                 try {
                     Objects.requireNonNull(Functions.find(iri)).create(iri).build(iri, arguments, new Context());

@@ -129,7 +129,7 @@ record SortKey(
 
     /**
      * The values of a key rank {@link #asVersion as versions} if the sum of their votes is positive. Unquoted numbers vote against
-     * that, so that one provider's "1.299.00" cannot turn all fees into versions.
+     * that, so that one provider's "1.2.3" cannot turn all fees into versions.
      */
     int versionVote() {
         if (value != null && value.isString()) {

@@ -8,9 +8,11 @@ import java.time.OffsetTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import javax.xml.datatype.DatatypeConstants;
@@ -29,6 +31,9 @@ import org.apache.jena.vocabulary.XSD;
 public final class CanonicalTerms {
 
     private static final Iri DATE_TIME = new Iri(XSD.NS + "dateTime");
+    private static final Set<String> STRING_TYPES =
+            Set.of("normalizedString", "token", "language", "NMTOKEN", "Name", "NCName", "ID", "IDREF", "ENTITY");
+    private static final Pattern INTEGER_TYPE = Pattern.compile("long|int|short|byte|unsigned.*|.*Integer");
     private static final Pattern ZONE = Pattern.compile("(?:Z|[+-]\\d\\d:\\d\\d)$");
     private static final Pattern UTC = Pattern.compile("(?:Z|[+-]00:00)$");
 
@@ -71,6 +76,18 @@ public final class CanonicalTerms {
         }
     }
 
+    /** Returns the datatypes that the literals of a datatype may have once they are canonical. */
+    public static List<String> datatypesOf(String stated) {
+        return switch (stated.startsWith(XSD.NS) ? stated.substring(XSD.NS.length()) : "") {
+            case "decimal", "float", "double" -> List.of(XSD.NS + "integer", XSD.NS + "decimal", XSD.NS + "double");
+            case "dateTimeStamp" -> List.of(DATE_TIME.value());
+            case "dayTimeDuration", "yearMonthDuration" -> List.of(XSD.NS + "duration");
+            case String type when INTEGER_TYPE.matcher(type).matches() -> List.of(XSD.NS + "integer");
+            case String type when STRING_TYPES.contains(type) -> List.of(XSD.NS + "string");
+            default -> List.of(stated);
+        };
+    }
+
     private static Node ofValue(Node literal) {
         String text = literal.getLiteralLexicalForm().strip();
         String type = literal.getLiteralDatatypeURI().substring(XSD.NS.length());
@@ -96,8 +113,8 @@ public final class CanonicalTerms {
             case "duration", "dayTimeDuration", "yearMonthDuration" ->
                 typed(inLargestUnits(DatatypeFactory.newDefaultInstance().newDuration(text)), XSDDatatype.XSDduration);
             case "hexBinary" -> typed(text.toUpperCase(Locale.ROOT), XSDDatatype.XSDhexBinary);
-            case "normalizedString", "token", "language", "NMTOKEN", "Name", "NCName", "ID", "IDREF", "ENTITY" ->
-                NodeFactory.createLiteralString(value.toString());
+            case String subtype
+            when STRING_TYPES.contains(subtype) -> NodeFactory.createLiteralString(value.toString());
             default -> value instanceof Number ? ofNumber(new BigDecimal(text), literal) : literal;
         };
     }
