@@ -40,6 +40,9 @@ final class DisputeSearch {
     /** What each service states about those resources. The services are grouped, so that many copies of one file take one comparison. */
     private final Map<Node, Map<PartClaim, Map<ServiceName, Set<String>>>> authors = new HashMap<>();
 
+    /** What the descriptions of each service state about a part beyond what the reasoner reads. The graph may be older than these. */
+    private final Map<Node, Map<ServiceName, Set<String>>> unread = new HashMap<>();
+
     private final Map<Node, Set<InstanceId>> hostsByName = new HashMap<>();
 
     DisputeSearch(
@@ -57,6 +60,12 @@ final class DisputeSearch {
 
     /** @param contested the resources on which hosts may disagree, each with the tags that may link it to a provider */
     Disputes find(Map<Node, List<String>> contested, Set<String> drained) {
+        hostsByProvider.forEach((provider, hosts) -> own.of(provider).stream()
+                .filter(tag -> !own.shared().isRead(tag))
+                .forEach(tag -> hosts.forEach(
+                        host -> unread.computeIfAbsent(own.shared().nameOf(tag), _ -> new HashMap<>())
+                                .computeIfAbsent(services.get(host), _ -> new HashSet<>())
+                                .add(tag))));
         contested.forEach(this::readAuthors);
         Map<String, Set<Disputes.Group>> groups = new HashMap<>();
         if (!contested.isEmpty()) {
@@ -78,7 +87,7 @@ final class DisputeSearch {
 
     private void readAuthors(Node resource, List<String> links) {
         List<String> statements = own.shared().about(resource);
-        Map<ServiceName, Set<String>> byService = new HashMap<>();
+        Map<ServiceName, Set<String>> byService = unread.computeIfAbsent(resource, _ -> new HashMap<>());
         Stream.concat(statements.stream(), links.stream())
                 .forEach(tag -> hostsOf(tag).forEach(host -> {
                     tagsByHost.computeIfAbsent(host, _ -> new HashSet<>()).add(tag);

@@ -316,4 +316,16 @@ final class RivalsTest {
                         + " { SELECT (MIN(?any) AS ?fee) { [] a :payment ; :offers/:fee ?any } } }")))
                 .containsExactly(2);
     }
+
+    @Test
+    void copyLendsNothingOnceItsOnlyLinkIsOneThatNoQueryReads() {
+        SparqlSelector cheap = selector("{ ?provider :offers/:fee 1 }");
+        register(1, describe(":acme a :payment ; :offers :offer . :offer :fee 9 .", ":acme"));
+        register(2, describe(":giro a :payment ; :offers :offer . :offer :fee 1 .", ":giro"));
+        assertThat(selected(cheap)).containsExactly(2);
+
+        register(2, describe(":giro a :payment . :offer :offeredBy :giro ; :fee 1 .", ":giro"));
+
+        assertThat(selected(cheap)).isEmpty();
+    }
 }
