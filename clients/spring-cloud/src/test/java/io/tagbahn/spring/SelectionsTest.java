@@ -21,10 +21,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -110,6 +112,49 @@ class SelectionsTest {
                 await().until(() -> balancer.choose("cheapest").getHost().equals("giro.example"));
             }
         }
+    }
+
+    @Test
+    void loadBalancerLeavesTheBestProviderWhenItsCertificateExpires() throws IOException {
+        Path certified = Files.writeString(
+                folder.resolve("certified.rq"),
+                "SELECT ?provider { ?provider <urn:cost> ?cost ; <urn:until> ?until FILTER (NOW() < ?until) } ORDER BY ?cost");
+        try (RegistryClient registry = TestClients.connect(cluster.addresses())) {
+            certify(registry, "dear", 2, Instant.now().plus(Duration.ofDays(1)));
+            try (ConfigurableApplicationContext application = Shop.consumer(
+                    cluster.addresses(),
+                    "--tagbahn.discovery.selections.certified.sparql=" + certified,
+                    "--tagbahn.read-timeout=1m")) {
+                LoadBalancerClient balancer = application.getBean(LoadBalancerClient.class);
+                AtomicReference<Instant> expiry = new AtomicReference<>();
+                // A busy machine may not see a certificate before it expires, so each attempt gets a new one.
+                await().pollInterval(Duration.ofSeconds(1)).until(() -> {
+                    if (balancer.choose("certified").getHost().equals("cheap.example")) {
+                        return true;
+                    }
+                    expiry.set(Instant.now().plusSeconds(3));
+                    certify(registry, "cheap", 1, expiry.get());
+                    return false;
+                });
+
+                await().until(() -> Instant.now().isAfter(expiry.get())
+                        && balancer.choose("certified").getHost().equals("dear.example"));
+                assertThat(registry.discover("cheap").instances()).hasSize(1);
+            }
+        }
+    }
+
+    private static void certify(RegistryClient registry, String name, int cost, Instant until) {
+        String facts =
+                "<urn:%s> a <urn:Supplier> ; <urn:cost> %d ; <urn:until> '%s'^^<http://www.w3.org/2001/XMLSchema#dateTime> ."
+                        .formatted(name, cost, until);
+        registry.advertise(new RegisterRequest(
+                Instance.of(new ServiceName(name), HostPort.parse(name + ".example:80")),
+                Description.read("facts.ttl", facts.getBytes(StandardCharsets.UTF_8))
+                        .tags(),
+                Optional.of(Duration.ofHours(1)),
+                RegisterMode.REPLACE,
+                OptionalLong.empty()));
     }
 
     @Test
