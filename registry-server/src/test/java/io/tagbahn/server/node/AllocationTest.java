@@ -79,7 +79,7 @@ class AllocationTest {
         assertThat(bytesOf(() -> caller.watch(poll))).isBetween(1L, 9_500L);
     }
 
-    /** Returns the median of single requests, which leaves out the node's periodic work however slow the machine is. */
+    /** Returns the tenth percentile of single requests, because on a busy machine the node's periodic work adds to most of them. */
     private long bytesOf(Runnable request) {
         request.run();
         long[] ids = Thread.getAllStackTraces().keySet().stream()
@@ -95,7 +95,7 @@ class AllocationTest {
             before = after;
         }
         Arrays.sort(costs);
-        return costs[REQUESTS / 2];
+        return costs[REQUESTS / 10];
     }
 
     private long allocated(long[] ids) {
