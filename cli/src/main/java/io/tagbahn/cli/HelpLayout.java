@@ -43,7 +43,7 @@ final class HelpLayout {
             Map.entry(
                     "Find services",
                     List.of("discover", "watch", "services", "instances", "describe", "callers", "names")),
-            Map.entry("Describe what services offer", List.of("ontology", "concepts", "to-tags")),
+            Map.entry("Describe what services offer", List.of("ontology", "concepts", "descriptions", "to-tags")),
             Map.entry("Control access", List.of("namespace", "token", "keys")),
             Map.entry("Operate a cluster", List.of("node", "members", "owners", "snapshot")));
 

@@ -9,6 +9,7 @@ import io.tagbahn.cli.command.ConceptsCommand;
 import io.tagbahn.cli.command.DemoCommand;
 import io.tagbahn.cli.command.DeregisterCommand;
 import io.tagbahn.cli.command.DescribeCommand;
+import io.tagbahn.cli.command.DescriptionsCommand;
 import io.tagbahn.cli.command.DiscoverCommand;
 import io.tagbahn.cli.command.DiscoverCommand.Inference;
 import io.tagbahn.cli.command.DiscoverCommand.Mode;
@@ -193,6 +194,7 @@ final class Tagbahn {
         commands.put("instances", () -> new InstancesCommand(environment));
         commands.put("describe", () -> new DescribeCommand(environment));
         commands.put("concepts", () -> new ConceptsCommand(environment));
+        commands.put("descriptions", () -> new DescriptionsCommand(environment));
         commands.put("to-tags", () -> new ToTagsCommand(environment));
         commands.put("names", () -> new NamesCommand(environment));
         commands.put("node", () -> new NodeCommand(environment));

@@ -124,7 +124,7 @@ final class CommandGrammarTest {
                 .filter(command ->
                         command.name().equals("list") || title(command).matches("[a-z]+s"))
                 .map(CommandGrammarTest::title)
-                .filter(title -> !title.equals("keys") && !PLAIN_LISTS.contains(title))
+                .filter(title -> !title.matches("keys|descriptions") && !PLAIN_LISTS.contains(title))
                 .toList();
         shop.succeed("discover cards");
 

@@ -13,6 +13,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.jena.graph.Graph;
+import org.apache.jena.graph.Node;
+import org.apache.jena.graph.NodeFactory;
+import org.apache.jena.riot.Lang;
+import org.apache.jena.riot.RDFParser;
+import org.apache.jena.sparql.core.DatasetGraph;
+import org.apache.jena.sparql.core.Quad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -90,6 +97,41 @@ final class DescriptionCommandsTest {
 
         register(shop.root(), "post", turtle);
         assertThat(described(shop.root(), "post-1")).isEqualTo(expected);
+    }
+
+    @Test
+    void descriptionsAreTrigWithOneGraphForEachVersion() throws IOException {
+        String parts = " :from _:d ; :to _:d ; :plan <#a> ; :hub :rome . _:d :note 'two\\nlines' . :rome a :hub .";
+        List<String> versions = List.of(":dhl a :shipping ; :days 1 ;" + parts, ":dhl a :shipping ; :days 2 ;" + parts);
+        shop.succeed("namespace create audit");
+        assertThat(TestingShop.run(shop.node(), shop.root(), "descriptions -n audit")
+                        .exitCode())
+                .isOne();
+        for (int i = 0; i < 3; i++) {
+            shop.succeed(
+                    REGISTER + "-n audit --name dhl --id dhl-" + i + " --description " + file(versions.get(i % 2)),
+                    "--tag=<urn:other> <urn:is> <urn:unrelated>");
+        }
+        shop.succeed("set-status -n audit dhl-1 out-of-service");
+
+        String trig = shop.succeed("descriptions -n audit").out();
+
+        DatasetGraph printed =
+                RDFParser.fromString(trig, Lang.TRIG).strict(true).toDatasetGraph();
+        assertThat(printed.size()).as(trig).isEqualTo(2);
+        for (String version : versions) {
+            String name = Description.read(Path.of(file(version))).provider().value();
+            Graph expected = RDFParser.fromString(PREFIX + version.replace("<#a>", "<" + name + "-r%23a>"), Lang.TURTLE)
+                    .toGraph();
+            assertThat(printed.getGraph(NodeFactory.createURI(name)).isIsomorphicWith(expected))
+                    .as(trig)
+                    .isTrue();
+        }
+        assertThat(printed.stream().map(Quad::getSubject).filter(Node::isBlank).distinct())
+                .hasSize(2);
+        assertThat(trig).startsWith("# Registered by dhl\n");
+        assertThat(shop.succeed("descriptions -n audit --json").json().getAsJsonArray())
+                .hasSize(2);
     }
 
     @Test

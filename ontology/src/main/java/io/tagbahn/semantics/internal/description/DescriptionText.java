@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Shows the tags of descriptions with the names that their authors wrote. Tags are in canonical spelling. It loads no class of Jena.
@@ -30,12 +31,36 @@ public final class DescriptionText {
         if (!hasDescription(tags)) {
             return Optional.empty();
         }
-        List<Statement> statements = tags.stream()
+        return Optional.of(new DescriptionWriter(statements(tags), prefixes, Optional.empty()).write());
+    }
+
+    /**
+     * Returns one description among an instance's tags as a graph in TriG. The graphs of several descriptions can be concatenated.
+     *
+     * @param description the provider's generated IRI, which also names the graph
+     */
+    public static String trig(String description, Collection<String> tags) {
+        List<String> owned = tags.stream()
+                .filter(tag -> OwnedIri.subjectOf(tag)
+                        .filter(subject -> subject.description().equals(description))
+                        .isPresent())
+                .toList();
+        NamedParts parts = new NamedParts(
+                tags.stream().filter(tag -> described(tag).isPresent()).toList());
+        // The digest tells the statements about named parts from those that the instance has registered beside them.
+        List<String> shared = NamedParts.ownAmong(
+                        description, owned, parts.connectedTo(description, owned, tags.size()))
+                .orElseGet(() -> parts.all(description));
+        List<String> all = Stream.concat(owned.stream(), shared.stream()).toList();
+        return new DescriptionWriter(statements(all), Map.of(), Optional.of(description)).write();
+    }
+
+    private static List<Statement> statements(Collection<String> tags) {
+        return tags.stream()
                 .sorted()
                 .flatMap(tag -> described(tag).stream())
                 .filter(statement -> !Facts.isLinkToOriginal(statement))
                 .toList();
-        return Optional.of(new DescriptionWriter(statements, prefixes).write());
     }
 
     /** Returns the tags that {@link #turtle} does not show. */

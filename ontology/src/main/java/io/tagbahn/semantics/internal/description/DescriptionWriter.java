@@ -42,7 +42,11 @@ final class DescriptionWriter {
     private final Map<String, String> prefixByNamespace = new HashMap<>();
     private final Set<String> declarations = new TreeSet<>();
 
-    DescriptionWriter(List<Statement> statements, Map<String, String> prefixes) {
+    private final Optional<String> graph;
+
+    /** @param graph if present, the statements are written as the graph of this name in TriG */
+    DescriptionWriter(List<Statement> statements, Map<String, String> prefixes, Optional<String> graph) {
+        this.graph = graph;
         Map<String, String> known = new TreeMap<>(
                 Map.of("rdf", Facts.RDF, "rdfs", Facts.RDFS, "owl", Facts.OWL, "xsd", Facts.XSD, "skos", Facts.SKOS));
         known.putAll(prefixes);
@@ -71,6 +75,10 @@ final class DescriptionWriter {
             if (unwritten.containsKey(subject)) {
                 blocks.add(name(subject) + " " + properties(subject, 1) + " .\n");
             }
+        }
+        if (graph.isPresent()) {
+            return String.join("", declarations) + "<" + graph.get() + "> {\n"
+                    + String.join("", blocks).replaceAll("(?md)^(?=.)", "    ") + "}\n";
         }
         if (!declarations.isEmpty()) {
             blocks.add(0, String.join("", declarations));
@@ -135,6 +143,10 @@ final class DescriptionWriter {
         return owned(term).filter(OwnedIri::isBlank).isPresent();
     }
 
+    private static boolean isRelative(OwnedIri node) {
+        return !node.isProvider() || OwnedIri.isUnnamed(node.originalProvider());
+    }
+
     private static Optional<OwnedIri> owned(Term term) {
         return term instanceof Iri iri ? OwnedIri.parse(iri.value()) : Optional.empty();
     }
@@ -149,7 +161,18 @@ final class DescriptionWriter {
             return text.endsWith(">") ? text.substring(0, text.lastIndexOf('<')) + name(literal.datatype()) : text;
         }
         if (isBlank(term)) {
-            return labels.computeIfAbsent(term, key -> "_:b" + labels.size());
+            // All graphs of a document share its labels.
+            return labels.computeIfAbsent(
+                    term,
+                    _ -> "_:b" + labels.size()
+                            + graph.map(name ->
+                                            "-" + BlankNodeOrder.digest(name).substring(0, 16))
+                                    .orElse(""));
+        }
+        // They also share its base, so a relative IRI would join the resources of different descriptions.
+        if (graph.isPresent()
+                && owned(term).filter(DescriptionWriter::isRelative).isPresent()) {
+            return term.ntriples();
         }
         String original = DescriptionText.original(((Iri) term).value());
         String iri = original.substring(1, original.length() - 1);
