@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import org.apache.jena.riot.Lang;
+import org.apache.jena.shacl.Shapes;
 
 /** These parts of the libraries have had advisories. Tagbahn does not use them, and SECURITY.md relies on that. */
 final class AdvisoryRules {
@@ -14,7 +15,19 @@ final class AdvisoryRules {
     static final ArchRule jenaRunsNoUpdates = noClasses()
             .should()
             .dependOnClassesThat()
-            .haveNameMatching("org\\.apache\\.jena\\.(fuseki|shacl|update|sparql\\.exec\\.Update).*");
+            .haveNameMatching("org\\.apache\\.jena\\.(fuseki|update|sparql\\.exec\\.Update).*");
+
+    /** These entry points of jena-shacl would fetch {@code owl:imports}, or run the SPARQL in a shapes graph. */
+    @ArchTest
+    static final ArchRule shapesFetchNothingAndRunNoQueries = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(
+                    "org\\.apache\\.jena\\.shacl\\.(Imports|ShaclValidator|GraphValidation|compact|.*Sparql).*")
+            .orShould()
+            .callMethod(Shapes.class, "parse", String.class)
+            .orShould()
+            .callMethod(Shapes.class, "parse", String.class, boolean.class);
 
     /** {@code RDFLanguages} and {@code RDFDataMgr} would let a content type or a file name choose the format. */
     @ArchTest

@@ -11,6 +11,7 @@ import io.tagbahn.semantics.internal.ConceptTable;
 import io.tagbahn.semantics.internal.MutualSubclasses;
 import io.tagbahn.semantics.internal.PlainNames;
 import io.tagbahn.semantics.internal.StatedAxioms;
+import io.tagbahn.semantics.internal.StatedShapes;
 import io.tagbahn.semantics.internal.Vocabulary;
 import io.tagbahn.semantics.internal.syntax.ParseMeter;
 import java.util.ArrayList;
@@ -65,6 +66,7 @@ public final class Ontology {
     private final long closureBytes;
     private final long condensedBytes;
     private final StatedAxioms stated;
+    private final StatedShapes shapes;
     private final ConceptNotes notes;
     private final Set<String> informalNamespaces;
     private final int concepts;
@@ -95,7 +97,7 @@ public final class Ontology {
         this.ownsAllTerms = false;
         this.triples = graph.size();
         this.stated = StatedAxioms.of(isTaxonomy ? MutualSubclasses.hiddenIn(graph) : graph, meter);
-
+        this.shapes = StatedShapes.of(graph, meter);
         this.notes = ConceptNotes.of(graph, prefixes, usedConcepts(graph, meter), meter);
         meter.require(ENTRY_BYTES * (stated.subjects().size() + notes.concepts().size()));
         this.informalNamespaces =
@@ -119,8 +121,8 @@ public final class Ontology {
                     + ">, which is not followed: upload it as a separate document under that IRI");
         }
         this.warnings = List.copyOf(all);
-        this.closureBytes = ClosureCost.bytes(stated, notes, meter);
-        this.condensedBytes = ClosureCost.sourceBytes(stated, notes);
+        this.closureBytes = ClosureCost.bytes(stated, notes, meter) + 2 * shapes.bytes();
+        this.condensedBytes = ClosureCost.sourceBytes(stated, notes) + shapes.bytes();
     }
 
     /** Counts the terms that have one of the types, and the document's own untyped terms in axioms of these kinds. */
@@ -168,6 +170,7 @@ public final class Ontology {
         this.closureBytes = of.closureBytes;
         this.condensedBytes = of.condensedBytes;
         this.stated = of.stated;
+        this.shapes = of.shapes;
         this.notes = of.notes;
         this.informalNamespaces = of.informalNamespaces;
         this.concepts = of.concepts;
@@ -323,6 +326,12 @@ public final class Ontology {
     @Internal
     public StatedAxioms stated() {
         return stated;
+    }
+
+    /** @hidden */
+    @Internal
+    public StatedShapes shapes() {
+        return shapes;
     }
 
     /**

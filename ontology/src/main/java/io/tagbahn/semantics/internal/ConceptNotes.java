@@ -41,7 +41,7 @@ public record ConceptNotes(
     /** The spellings of {@code xsd:boolean}'s true. */
     private static final Set<String> TRUE = Set.of("true", "1");
 
-    private static final Comparator<Node> ENGLISH_FIRST = Comparator.comparing(
+    static final Comparator<Node> ENGLISH_FIRST = Comparator.comparing(
                     (Node text) -> !text.getLiteralLanguage().isEmpty()
                             && !text.getLiteralLanguage().startsWith("en"))
             .thenComparing(Node::getLiteralLexicalForm);

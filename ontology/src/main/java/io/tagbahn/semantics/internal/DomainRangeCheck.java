@@ -54,7 +54,7 @@ final class DomainRangeCheck {
         return true;
     }
 
-    private static String listed(Set<String> classes) {
+    static String listed(Set<String> classes) {
         return classes.stream()
                 .sorted()
                 .limit(3)

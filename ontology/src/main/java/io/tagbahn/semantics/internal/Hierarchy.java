@@ -167,6 +167,16 @@ final class Hierarchy {
         return cache(narrowerReaches, classId, found.withoutFirst());
     }
 
+    /** Passes on the nodes that an axiom makes broader than a node or equivalent to it, and then its stated types. */
+    void forEachNext(int node, IntConsumer broaderNodes, IntConsumer typeNodes) {
+        for (int edge = broader.first(node); edge < broader.first(node + 1); edge++) {
+            broaderNodes.accept(broader.target(edge));
+        }
+        for (int edge = types.first(node); edge < types.first(node + 1); edge++) {
+            typeNodes.accept(types.target(edge));
+        }
+    }
+
     /** Visits every node that the given node matches when advertised, including itself. */
     void forEachAbove(int node, IntConsumer action) {
         BitSet seen = new BitSet();

@@ -29,13 +29,13 @@ record TagLint(TermClosure closure) {
         }
     }
 
-    List<TagWarning> warnings(Tag tag) {
+    List<TagWarning> warnings(Tag tag, boolean isDescribed) {
         List<TagWarning> found = new ArrayList<>();
         if (tag instanceof Iri iri) {
             warnAbout(tag, iri, found);
         } else if (tag instanceof Statement statement) {
             // A description is full of links and undeclared properties, which are no mistakes.
-            boolean mayBeUnknown = OwnedIri.isOwned(statement.subject())
+            boolean mayBeUnknown = (isDescribed || OwnedIri.isOwned(statement.subject()))
                     && !statement.predicate().equals(Statement.RDF_TYPE);
             for (Iri term : Facts.writtenTerms(statement)) {
                 if (!mayBeUnknown

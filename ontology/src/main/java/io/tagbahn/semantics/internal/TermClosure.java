@@ -8,6 +8,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyScope;
+import io.tagbahn.semantics.internal.description.DescriptionText;
 import io.tagbahn.text.Sha256;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -20,6 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.jena.graph.Graph;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +62,7 @@ public final class TermClosure {
     private final ConceptHistory history;
     private final Map<String, Set<String>> domains;
     private final Map<String, Set<String>> ranges;
+    private final Optional<ShapeCheck> shapes;
 
     /**
      * Suggests corrections for misspelt terms. A reasoner's closure builds it on first use, because each run makes a
@@ -73,6 +78,7 @@ public final class TermClosure {
             Optional<TagFacts> facts,
             ConceptHistory history) {
         this.facts = facts;
+        this.shapes = Optional.empty();
         this.leaves = Leaves.NONE;
         this.history = history;
         this.derivation = derived;
@@ -108,7 +114,13 @@ public final class TermClosure {
         this.concepts = new Concepts(this, new ConceptTable(this, ordered));
     }
 
-    private TermClosure(TermClosure other, ConceptHistory history, Leaves leaves, Optional<TagFacts> facts) {
+    private TermClosure(
+            TermClosure other,
+            ConceptHistory history,
+            Leaves leaves,
+            Optional<TagFacts> facts,
+            Optional<ShapeCheck> shapes) {
+        this.shapes = shapes;
         this.history = history;
         this.version = other.version;
         this.scope = other.scope;
@@ -139,12 +151,27 @@ public final class TermClosure {
      * Returns the same closure with another history, so that a change can be tried without being recorded.
      */
     public TermClosure withHistory(ConceptHistory other) {
-        return new TermClosure(this, other, leaves, facts);
+        return new TermClosure(this, other, leaves, facts, shapes);
     }
 
     /** Returns the same hierarchy with other descriptions. */
     TermClosure withDescriptions(Leaves newLeaves, TagFacts newFacts) {
-        return new TermClosure(this, history, newLeaves, Optional.of(newFacts));
+        return new TermClosure(this, history, newLeaves, Optional.of(newFacts), shapes);
+    }
+
+    /** Returns this closure with the shapes of its ontologies compiled, as {@link ShapeCheck}'s constructor does. */
+    public TermClosure withShapes(
+            Collection<Ontology> ontologies, Function<Ontology, Graph> triples, MemoryBudget memory) {
+        return ontologies.stream()
+                        .allMatch(ontology -> ontology.shapes().triples().isEmpty())
+                ? this
+                : new TermClosure(
+                        this, history, leaves, facts, Optional.of(new ShapeCheck(ontologies, this, triples, memory)));
+    }
+
+    /** Empty unless this closure comes from {@link #withShapes}, and an ontology has shapes. */
+    public Optional<ShapeCheck> shapes() {
+        return shapes;
     }
 
     Leaves leaves() {
@@ -346,7 +373,25 @@ public final class TermClosure {
     }
 
     public List<TagWarning> warnings(Tag tag) {
-        return new TagLint(this).warnings(tag);
+        return warnings(tag, false);
+    }
+
+    /** @param isDescribed whether the tag is registered with a description, whose named parts no ontology needs to know */
+    public List<TagWarning> warnings(Tag tag, boolean isDescribed) {
+        return new TagLint(this).warnings(tag, isDescribed);
+    }
+
+    /** Returns all warnings about the tags of one description, each once. */
+    public List<TagWarning> warnings(Collection<Tag> tags) {
+        Set<String> seen = new HashSet<>();
+        return Stream.concat(valueWarnings(tags).stream(), tags.stream().flatMap(tag -> warnings(tag, true).stream()))
+                .filter(warning -> seen.add(DescriptionText.withOriginalNames(warning.message())))
+                .toList();
+    }
+
+    /** Warns about the values among some tags that their property's range or functionality does not allow. */
+    public List<TagWarning> valueWarnings(Collection<Tag> tags) {
+        return hasOntologies ? new ValueCheck(this, tags).warnings() : List.of();
     }
 
     public boolean hasOntologies() {

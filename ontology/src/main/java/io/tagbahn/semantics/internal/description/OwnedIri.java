@@ -124,7 +124,7 @@ public record OwnedIri(String description, int statements, String node) {
         return node.isEmpty();
     }
 
-    boolean isBlank() {
+    public boolean isBlank() {
         return node.startsWith(BLANK);
     }
 

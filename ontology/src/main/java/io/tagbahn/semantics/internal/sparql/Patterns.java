@@ -12,7 +12,7 @@ import org.apache.jena.sparql.expr.ExprEvalException;
  * Compiles and caches the regular expressions of one query. Rejects patterns that could run for long without reading
  * the input.
  */
-final class Patterns {
+public final class Patterns {
 
     private static final int PATTERN_CHARS_MAX = 1_000;
     /** Limit on the product of all counted quantifiers, because nested ones can loop without reading a character. */
@@ -39,10 +39,16 @@ final class Patterns {
                 compiled.put(key, known);
             }
         }
-        return known.matcher(new MeteredText(text, budget)).useTransparentBounds(true); // required by Checkpoints
+        return matcher(known, text, budget);
     }
 
-    private static Pattern compile(String pattern, String flags) {
+    /** @param pattern a result of {@link #compile} */
+    public static Matcher matcher(Pattern pattern, String text, Budget budget) {
+        return pattern.matcher(new MeteredText(text, budget)).useTransparentBounds(true); // required by Checkpoints
+    }
+
+    /** @throws ExprEvalException if the pattern is invalid or exceeds a limit */
+    public static Pattern compile(String pattern, String flags) {
         if (pattern.length() > PATTERN_CHARS_MAX) {
             throw new ExprEvalException("regular expression exceeds " + PATTERN_CHARS_MAX + " characters");
         }
