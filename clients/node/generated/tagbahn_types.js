@@ -1457,6 +1457,7 @@ const RegisterQuery = module.exports.RegisterQuery = class {
     this.context = null;
     this.newProcess = null;
     this.restored = null;
+    this.dryRun = null;
     if (args) {
       if (args.instance !== undefined && args.instance !== null) {
         this.instance = new ttypes.Instance(args.instance);
@@ -1488,6 +1489,9 @@ const RegisterQuery = module.exports.RegisterQuery = class {
       }
       if (args.restored !== undefined && args.restored !== null) {
         this.restored = args.restored;
+      }
+      if (args.dryRun !== undefined && args.dryRun !== null) {
+        this.dryRun = args.dryRun;
       }
     }
   }
@@ -1575,6 +1579,13 @@ const RegisterQuery = module.exports.RegisterQuery = class {
           input.skip(ftype);
         }
         break;
+        case 13:
+        if (ftype == Thrift.Type.BOOL) {
+          this.dryRun = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -1636,6 +1647,11 @@ const RegisterQuery = module.exports.RegisterQuery = class {
     if (this.restored !== null && this.restored !== undefined) {
       output.writeFieldBegin('restored', Thrift.Type.BOOL, 12);
       output.writeBool(this.restored);
+      output.writeFieldEnd();
+    }
+    if (this.dryRun !== null && this.dryRun !== undefined) {
+      output.writeFieldBegin('dryRun', Thrift.Type.BOOL, 13);
+      output.writeBool(this.dryRun);
       output.writeFieldEnd();
     }
     output.writeFieldStop();

@@ -1734,12 +1734,14 @@ class RegisterQuery(object):
     without the verdict of its predecessor. False otherwise: it keeps its verdict, and is not hidden again if the
     registry has lost it. If absent, the instance keeps the verdict that the registry has for the same check.
      - restored: The registration comes from a snapshot, and so may have a wildcard host that an earlier release accepted.
+     - dryRun: Checks the token and the shapes, and stores nothing. Also set `generation` to -1, because nodes before 0.10.0 ignore this
+    field, and then refuse the generation instead of registering.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, instance = None, serviceTags = None, leaseMillis = None, mode = None, generation = None, persistent = None, context = None, newProcess = None, restored = None,):
+    def __init__(self, instance = None, serviceTags = None, leaseMillis = None, mode = None, generation = None, persistent = None, context = None, newProcess = None, restored = None, dryRun = None,):
         self.instance = instance
         self.serviceTags = serviceTags
         self.leaseMillis = leaseMillis
@@ -1749,6 +1751,7 @@ class RegisterQuery(object):
         self.context = context
         self.newProcess = newProcess
         self.restored = restored
+        self.dryRun = dryRun
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -1811,6 +1814,11 @@ class RegisterQuery(object):
                     self.restored = iprot.readBool()
                 else:
                     iprot.skip(ftype)
+            elif fid == 13:
+                if ftype == TType.BOOL:
+                    self.dryRun = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -1860,6 +1868,10 @@ class RegisterQuery(object):
         if self.restored is not None:
             oprot.writeFieldBegin('restored', TType.BOOL, 12)
             oprot.writeBool(self.restored)
+            oprot.writeFieldEnd()
+        if self.dryRun is not None:
+            oprot.writeFieldBegin('dryRun', TType.BOOL, 13)
+            oprot.writeBool(self.dryRun)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -8902,7 +8914,7 @@ class ImpactChange(object):
     One consequence of uploading or removing an ontology.
 
     Attributes:
-     - kind: `concept-removed`, `name-ambiguous`, `services-lost`, `watch-changed`, `lookup-changed`, `registration-denied` or `services-gained`. More may be added.
+     - kind: `concept-removed`, `name-ambiguous`, `services-lost`, `watch-changed`, `lookup-changed`, `registration-denied`, `shape-violated` or `services-gained`. More may be added.
      - breaking
      - ns
      - concept
@@ -12200,6 +12212,7 @@ RegisterQuery.thrift_spec = (
     (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
     (11, TType.BOOL, 'newProcess', None, None, ),  # 11
     (12, TType.BOOL, 'restored', None, None, ),  # 12
+    (13, TType.BOOL, 'dryRun', None, None, ),  # 13
 )
 all_structs.append(ToTagsQuery)
 ToTagsQuery.thrift_spec = (

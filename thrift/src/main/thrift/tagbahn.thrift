@@ -279,6 +279,11 @@ struct RegisterQuery {
   11: optional bool newProcess
   /** The registration comes from a snapshot, and so may have a wildcard host that an earlier release accepted. */
   12: optional bool restored
+  /**
+   * Checks the token and the shapes, and stores nothing. Also set `generation` to -1, because nodes before 0.10.0 ignore this
+   * field, and then refuse the generation instead of registering.
+   */
+  13: optional bool dryRun
 }
 
 struct ToTagsQuery {
@@ -1033,7 +1038,7 @@ struct OntologyEffect {
 
 /** One consequence of uploading or removing an ontology. */
 struct ImpactChange {
-  /** `concept-removed`, `name-ambiguous`, `services-lost`, `watch-changed`, `lookup-changed`, `registration-denied` or `services-gained`. More may be added. */
+  /** `concept-removed`, `name-ambiguous`, `services-lost`, `watch-changed`, `lookup-changed`, `registration-denied`, `shape-violated` or `services-gained`. More may be added. */
   1: required string kind
   2: required bool breaking
   3: optional string ns

@@ -74,6 +74,13 @@ public record OntologyImpact(boolean breaking, List<Change> changes, int omitted
         /** A token that may register a live instance could not register it again. Always breaking. */
         public static final String REGISTRATION_DENIED = "registration-denied";
 
+        /**
+         * A registered description violates a shape. Breaking unless it already did so in the same way.
+         *
+         * @since 0.10.0
+         */
+        public static final String SHAPE_VIOLATED = "shape-violated";
+
         /** A lookup of the concept also finds some services. Never breaking. */
         public static final String SERVICES_GAINED = "services-gained";
     }

@@ -17,5 +17,7 @@ public enum Registrant {
     /** The process registers again, as after an outage or to change its tags. */
     SAME_PROCESS,
     /** A snapshot is being restored. The verdict is that of {@link #UNKNOWN}. */
-    RESTORE
+    RESTORE,
+    /** The registration is checked as that of a new description, and nothing is stored. */
+    DRY_RUN
 }

@@ -41,7 +41,7 @@ public final class WireLease {
                 Tag.parseAll("serviceTags", wire.getServiceTags()),
                 lease(wire),
                 fromWire(wire.getMode()),
-                generation(wire),
+                wire.isDryRun() ? OptionalLong.empty() : generation(wire),
                 wire.isPersistent());
     }
 
@@ -50,6 +50,9 @@ public final class WireLease {
     }
 
     public static Registrant registrant(RegisterQuery wire) {
+        if (wire.isDryRun()) {
+            return Registrant.DRY_RUN;
+        }
         if (wire.isRestored()) {
             return Registrant.RESTORE;
         }
@@ -63,6 +66,8 @@ public final class WireLease {
             case UNKNOWN -> wire;
             case NEW_PROCESS, SAME_PROCESS -> wire.setNewProcess(registrant == Registrant.NEW_PROCESS);
             case RESTORE -> wire.setRestored(true);
+            // A node that does not know dry runs refuses this generation.
+            case DRY_RUN -> wire.setDryRun(true).setGeneration(-1);
         };
     }
 

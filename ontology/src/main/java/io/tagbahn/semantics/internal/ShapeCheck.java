@@ -6,6 +6,7 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagsWithAxioms;
+import io.tagbahn.model.Term;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.internal.description.Facts;
 import io.tagbahn.semantics.internal.description.OwnedIri;
@@ -24,7 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
@@ -95,14 +96,14 @@ public final class ShapeCheck {
 
     /** Compiles the shapes of ontologies that are not condensed. */
     public static ShapeCheck of(Collection<Ontology> ontologies) {
-        return new ShapeCheck(ontologies, TermClosure.of(ontologies), Ontology::graph, MemoryBudget.UNLIMITED);
+        return new ShapeCheck(ontologies, TermClosure.of(ontologies), UnaryOperator.identity(), MemoryBudget.UNLIMITED);
     }
 
-    /** @param triples returns those of an ontology; it is called only for one that states facts which a shape reads */
+    /** @param reparse returns an ontology with its triples; it is called only for one that states facts which a shape reads */
     public ShapeCheck(
             Collection<Ontology> ontologies,
             TermClosure closure,
-            Function<Ontology, Graph> triples,
+            UnaryOperator<Ontology> reparse,
             MemoryBudget memory) {
         this.closure = closure;
         List<Ontology> ordered = ontologies.stream()
@@ -135,7 +136,8 @@ public final class ShapeCheck {
                     .map(Vocabulary::node)
                     .filter(predicate -> compiled.properties.contains(ShapeGraph.withOneScheme(predicate)))
                     .toList();
-            Graph graph = read.isEmpty() ? Graph.emptyGraph : triples.apply(ontology);
+            Graph graph =
+                    read.isEmpty() ? Graph.emptyGraph : reparse.apply(ontology).graph();
             read.forEach(predicate -> graph.find(Node.ANY, predicate, Node.ANY).forEach(fact -> {
                 memory.charge(FACT_BYTES + fact.getObject().toString().length());
                 facts.addStated(fact);
@@ -173,11 +175,27 @@ public final class ShapeCheck {
         return warnings;
     }
 
+    /** Returns a hash of the statements among some tags, in any order. Replicas have the same one. */
+    public static long fingerprint(Collection<Tag> tags) {
+        long sum = 0;
+        for (Tag tag : tags) {
+            if (tag instanceof Statement fact) {
+                long hash = 0;
+                for (Term term : List.of(fact.subject(), fact.predicate(), fact.object())) {
+                    hash = (hash + term.hashCode()) * 0x9E3779B97F4A7C15L;
+                    hash ^= hash >>> 29;
+                }
+                sum += hash;
+            }
+        }
+        return sum;
+    }
+
     /**
      * Returns the statements of each description that has all its own tags, by the provider's generated IRI. Those under the empty key
      * have a subject that no description owns, such as a named part.
      */
-    public static Map<String, List<Statement>> descriptionsAmong(Collection<Tag> tags) {
+    private static Map<String, List<Statement>> descriptionsAmong(Collection<Tag> tags) {
         Map<String, List<Statement>> groups = new TreeMap<>();
         Iri previous = null;
         List<Statement> group = List.of();

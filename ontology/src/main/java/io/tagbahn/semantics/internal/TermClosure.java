@@ -21,9 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.apache.jena.graph.Graph;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -161,12 +160,12 @@ public final class TermClosure {
 
     /** Returns this closure with the shapes of its ontologies compiled, as {@link ShapeCheck}'s constructor does. */
     public TermClosure withShapes(
-            Collection<Ontology> ontologies, Function<Ontology, Graph> triples, MemoryBudget memory) {
+            Collection<Ontology> ontologies, UnaryOperator<Ontology> reparse, MemoryBudget memory) {
         return ontologies.stream()
                         .allMatch(ontology -> ontology.shapes().triples().isEmpty())
                 ? this
                 : new TermClosure(
-                        this, history, leaves, facts, Optional.of(new ShapeCheck(ontologies, this, triples, memory)));
+                        this, history, leaves, facts, Optional.of(new ShapeCheck(ontologies, this, reparse, memory)));
     }
 
     /** Empty unless this closure comes from {@link #withShapes}, and an ontology has shapes. */

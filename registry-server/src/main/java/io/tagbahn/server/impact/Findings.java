@@ -29,6 +29,7 @@ final class Findings {
             Change.NAME_AMBIGUOUS,
             Change.SERVICES_LOST,
             Change.REGISTRATION_DENIED,
+            Change.SHAPE_VIOLATED,
             Change.WATCH_CHANGED,
             Change.LOOKUP_CHANGED,
             Change.SERVICES_GAINED);

@@ -29,6 +29,7 @@ public final class ImpactAnalysis {
     private final Findings findings;
     private final CallerImpact lookups;
     private final Replay replay;
+    private final ShapeImpact shapes;
     private final List<String> callerGaps;
 
     /** @param checkDeadline is called between steps, and ends the analysis by throwing {@link Overloaded} */
@@ -48,6 +49,7 @@ public final class ImpactAnalysis {
                 new Findings(namespace -> reviewer.caller().in(namespace).isUnlimited(Scope.READ));
         this.lookups = new CallerImpact(open.watches(), recorded.lookups(), reviewer);
         this.replay = new Replay(lookups.queries());
+        this.shapes = new ShapeImpact(before, after, reviewer, findings);
         this.callerGaps = Stream.concat(open.gaps().stream(), recorded.incomplete().stream())
                 .toList();
     }
@@ -58,6 +60,7 @@ public final class ImpactAnalysis {
      * @param status the effective status
      */
     public void add(Instance instance, List<String> tags, InstanceStatus status, Replay.ForeignView foreign) {
+        shapes.add(instance, tags);
         replay.add(
                 instance,
                 tags,

@@ -139,6 +139,7 @@ public final class Node implements AutoCloseable {
             NodeStorage storage = NodeStorage.open(resources, opened);
             this.guard = new RequestGuard(
                     access.access(), data(storage.store()), id, sources.ticker(), sources.timeoutMin());
+            opened.add(guard.shapes());
             this.callers = opened.add(new CallerParts(resources, guard));
             this.services = services(config, startedNanos);
             Audit audit = openAudit(directory, sources);

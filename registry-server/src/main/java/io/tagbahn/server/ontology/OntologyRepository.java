@@ -49,6 +49,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -199,16 +200,43 @@ public final class OntologyRepository {
                 }
             }
             if (!read.isEmpty()) {
-                activate(active.with(read, active.closure()::successor), read.keySet());
+                activate(active.with(read, all -> compileStored(all, read.keySet())), read.keySet());
             }
             loaded.complete(null);
             return null;
         });
     }
 
-    private TermClosure compile(Collection<Ontology> ontologies, MemoryBudget memory) {
+    /** The node opens even if it has no room for the facts that its shapes read. */
+    private TermClosure compileStored(Collection<Ontology> ontologies, Collection<OntologyHead> heads) {
+        TermClosure closure = active.closure().successor(ontologies);
+        HeapBudget memory = HeapBudget.forStored();
+        try {
+            return closure.withShapes(
+                    ontologies, of -> reparse(of, heads, memory).orElseThrow(), memory);
+        } catch (RegistryException e) {
+            log.warn("descriptions are not checked until an ontology changes: {}", Causes.describe(e));
+            return closure;
+        }
+    }
+
+    /** @param unstored parses the document that is not stored yet, if a shape reads its facts */
+    private TermClosure compile(Collection<Ontology> ontologies, UnaryOperator<Ontology> unstored, HeapBudget memory) {
         memory.charge(closureBytes(ontologies));
-        return active.closure().successor(ontologies);
+        return active.closure()
+                .successor(ontologies)
+                .withShapes(
+                        ontologies,
+                        of -> reparse(of, active.present(), memory).orElseGet(() -> unstored.apply(of)),
+                        memory);
+    }
+
+    private Optional<Ontology> reparse(Ontology condensed, Collection<OntologyHead> stored, HeapBudget memory) {
+        return stored.stream()
+                .filter(head -> head.iri().equals(condensed.iri().value())
+                        && head.contentHash().equals(condensed.contentHash()))
+                .findFirst()
+                .map(head -> parseStored(head, memory));
     }
 
     private static long closureBytes(Collection<Ontology> ontologies) {
@@ -257,7 +285,10 @@ public final class OntologyRepository {
                             OntologyHead.removed(iri.value(), 0), Optional.of(upload.ontology()))
                     .values();
             checkHeap(before.ontologies().values(), after);
-            TermClosure closure = compile(after, memory);
+            TermClosure closure = compile(
+                    after,
+                    _ -> parser.parse(iri, upload.format(), upload.document().array(), memory),
+                    memory);
             keepRoomForNextClosure(after, before.ontologies().values(), memory);
             return new OntologyDraft(
                     upload.ontology(), upload.document().array(), upload.format(), before.closure(), closure);
@@ -274,12 +305,10 @@ public final class OntologyRepository {
             Collection<Ontology> after = active.ontologiesAfter(
                             OntologyHead.removed(ontology.iri().value(), 0), Optional.of(ontology))
                     .values();
-            return new OntologyDraft(
-                    ontology,
-                    draft.document(),
-                    draft.format(),
-                    active.closure(),
-                    compile(after, HeapBudget.forStored()));
+            HeapBudget memory = HeapBudget.forStored();
+            TermClosure closure =
+                    compile(after, of -> parser.parse(of.iri(), draft.format(), draft.document(), memory), memory);
+            return new OntologyDraft(ontology, draft.document(), draft.format(), active.closure(), closure);
         });
     }
 
@@ -290,7 +319,8 @@ public final class OntologyRepository {
     public CompletionStage<RemovalDraft> draftRemoval(Iri iri) {
         return submit(() -> {
             Map<String, Ontology> rest = active.ontologiesAfter(OntologyHead.removed(iri.value(), 0), Optional.empty());
-            return new RemovalDraft(active.closure(), compile(rest.values(), HeapBudget.forStored()));
+            return new RemovalDraft(
+                    active.closure(), compile(rest.values(), UnaryOperator.identity(), HeapBudget.forStored()));
         });
     }
 
@@ -365,8 +395,10 @@ public final class OntologyRepository {
             Optional<Ontology> ontology = draft.map(OntologyDraft::ontology).or(() -> read(head, document, memory));
             Optional<TermClosure> compiled =
                     draft.filter(known -> known.before() == active.closure()).map(OntologyDraft::after);
-            OntologySet next =
-                    active.with(Map.of(head, ontology), all -> compiled.orElseGet(() -> compile(all, memory)));
+            UnaryOperator<Ontology> unstored =
+                    of -> parser.parse(of.iri(), RdfFormat.ofMediaType(head.mediaType()), document, memory);
+            OntologySet next = active.with(
+                    Map.of(head, ontology), all -> compiled.orElseGet(() -> compile(all, unstored, memory)));
             // Writing the file takes two more copies of the document.
             memory.require(2L * document.length);
             switch (ifUnwritable) {

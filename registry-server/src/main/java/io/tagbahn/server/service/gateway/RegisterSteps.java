@@ -25,6 +25,7 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.protocol.WeightOverride;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,6 +77,18 @@ final class RegisterSteps {
             checkNoToken("serviceName", request.instance().serviceName().value());
             checkNoToken("instanceId", request.instance().id().value());
             request.tags().forEach(tag -> checkNoToken("serviceTags", tag.spelling()));
+        }
+        return guard.shapes()
+                .check(caller.namespace(), request, registrant, deadlineNanos)
+                .thenCompose(warnings -> warnings.isEmpty()
+                        ? store(stored)
+                        : store(stored).thenApply(result -> result.withShapeWarnings(warnings)));
+    }
+
+    private CompletionStage<WriteResult> store(Optional<Change.RecordCopy> stored) {
+        if (registrant == Registrant.DRY_RUN) {
+            return CompletableFuture.completedFuture(
+                    new WriteResult(0, request.lease().orElse(Duration.ZERO), 0, 0));
         }
         Optional<OperatorOverride> override = findOverride();
         if (override.isEmpty()) {

@@ -66,6 +66,7 @@ public final class RequestGuard {
     private final Namespaces namespaces = new Namespaces();
     private final Denials denials = new Denials();
     private final DenialLog denialLog = new DenialLog(this);
+    private final ShapeGate shapes = new ShapeGate(this);
     private final OpenPolls polls;
     private final LimitedRenewals limitedRenewals;
     private final CallerRecord callers;
@@ -124,6 +125,10 @@ public final class RequestGuard {
                 && !data.cluster().isStalled()
                 && data.ontologies().hasStarted()
                 && access.isAvailable();
+    }
+
+    public ShapeGate shapes() {
+        return shapes;
     }
 
     /** Returns the namespaces that requests may use. */

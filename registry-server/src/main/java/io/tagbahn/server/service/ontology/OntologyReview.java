@@ -131,6 +131,9 @@ final class OntologyReview {
     private List<String> warnings() {
         List<String> warnings = new ArrayList<>(draft.ontology().warnings());
         warnings.addAll(draft.after().warningsAbout(draft.ontology().iri()));
+        if (!draft.ontology().shapes().triples().isEmpty()) {
+            draft.after().shapes().ifPresent(shapes -> warnings.addAll(shapes.warnings()));
+        }
         warnings.addAll(draft.after().oddities(draft.ontology()));
         Ontology replaced =
                 repository.active().ontologies().get(draft.ontology().iri().value());

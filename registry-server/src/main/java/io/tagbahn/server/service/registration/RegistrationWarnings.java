@@ -36,20 +36,23 @@ final class RegistrationWarnings {
     private final RegisterRequest request;
     private final TermClosure closure;
     private @Nullable Set<Iri> offered;
-    private @Nullable Set<String> messages;
-    private boolean hasDescription;
+    private final Set<String> messages = new HashSet<>();
+    private final boolean hasDescription;
 
     RegistrationWarnings(RegisterRequest request, TermClosure closure) {
         this.request = request;
         this.closure = closure;
+        this.hasDescription = request.tags().stream()
+                .anyMatch(tag -> tag instanceof Statement statement && OwnedIri.isOwned(statement.subject()));
     }
 
-    /** Returns the warnings about the id, the host and the lease, which only a full registration sets. */
+    /** Returns the warnings of the shapes, and those about the id, the host and the lease, which only a full registration sets. */
     static List<TagWarning> ofInstance(RegisterRequest request, WriteResult written) {
-        if (request.mode() != RegisterMode.REPLACE) {
-            return List.of();
-        }
         List<TagWarning> warnings = new ArrayList<>();
+        written.shapeWarnings().forEach(line -> warnings.add(new TagWarning("description", line)));
+        if (request.mode() != RegisterMode.REPLACE) {
+            return warnings;
+        }
         if (written.displacing()) {
             warnings.add(
                     new TagWarning(
@@ -121,11 +124,16 @@ final class RegistrationWarnings {
         return Optional.empty();
     }
 
+    /** Returns what the ontologies say about one tag. */
+    List<TagWarning> ofTerms(Tag tag) {
+        return ofConceptLike(tag).map(List::of).orElseGet(() -> closure.warnings(tag, hasDescription));
+    }
+
     /**
      * Returns a warning if a plain or prefixed tag looks like a concept that the instance does not offer. A request that
      * adds tags is judged by its own tags alone.
      */
-    Optional<TagWarning> ofConceptLike(Tag tag) {
+    private Optional<TagWarning> ofConceptLike(Tag tag) {
         if (request.mode() == RegisterMode.REMOVE
                 || tag instanceof Statement
                 || (tag instanceof Iri iri && closure.knows(iri))) {
@@ -158,11 +166,6 @@ final class RegistrationWarnings {
      * document, and needs no warning for each use of a term.
      */
     boolean isRepeated(TagWarning warning) {
-        if (messages == null) {
-            messages = new HashSet<>();
-            hasDescription = request.tags().stream()
-                    .anyMatch(tag -> tag instanceof Statement statement && OwnedIri.isOwned(statement.subject()));
-        }
         return hasDescription && !messages.add(DescriptionText.withOriginalNames(warning.message()));
     }
 

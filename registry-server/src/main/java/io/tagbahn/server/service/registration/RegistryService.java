@@ -181,8 +181,10 @@ public final class RegistryService {
                 tagWarnings = List.of(unexpanded.get());
             } else if (closure.hasOntologies() && checked++ < TAGS_CHECKED_MAX) {
                 tagWarnings = new ArrayList<>(tagWarnings);
-                tagWarnings.addAll(
-                        likelyMistakes.ofConceptLike(tag).map(List::of).orElseGet(() -> closure.warnings(tag)));
+                tagWarnings.addAll(likelyMistakes.ofTerms(tag));
+                if (checked == 1 && request.mode() != RegisterMode.REMOVE) {
+                    tagWarnings.addAll(closure.valueWarnings(request.tags()));
+                }
             }
             for (TagWarning warning : tagWarnings) {
                 if (likelyMistakes.isRepeated(warning)) {
