@@ -12,14 +12,15 @@ import java.util.function.Supplier;
  */
 public final class ParserStack {
 
-    private static final long STACK_BYTES = 4 << 20;
+    private static final long STACK_BYTES = 16 << 20;
 
     private ParserStack() {}
 
     public static <T> T run(OntologyLimits limits, Supplier<T> parse) {
-        if (limits.nestingMax() <= OntologyLimits.DEFAULT.nestingMax()) {
-            return parse.get();
-        }
+        return limits.nestingMax() <= OntologyLimits.DEFAULT.nestingMax() ? parse.get() : onLargeStack(parse);
+    }
+
+    static <T> T onLargeStack(Supplier<T> parse) {
         try {
             return CompletableFuture.supplyAsync(
                             parse, task -> new Thread(null, task, "ontology-parser", STACK_BYTES).start())

@@ -145,13 +145,10 @@ public final class ShapeCheck {
         }
     }
 
-    static Budget newBudget() {
+    static Budget newBudget(long stepsMax) {
         Budget budget = new Budget(
-                0,
-                () -> 0,
-                Duration.ofNanos(1),
-                () -> new InvalidArgument("shapes", "take more than " + STEPS_MAX + " steps"));
-        budget.limitSteps(STEPS_MAX);
+                0, () -> 0, Duration.ofNanos(1), () -> new InvalidArgument("shapes", "exceed the limit of steps"));
+        budget.limitSteps(stepsMax);
         return budget;
     }
 
@@ -225,15 +222,11 @@ public final class ShapeCheck {
      */
     public Verdict judge(Collection<Tag> tags, Map<String, String> ownPrefixes) {
         Map<String, List<Statement>> descriptions = isEmpty() ? Map.of() : descriptionsAmong(tags);
-        Run run = new Run(ownPrefixes);
-        descriptions.forEach((description, owned) -> {
-            if (!description.isEmpty()) {
-                run.judge(description, owned, descriptions.getOrDefault("", List.of()));
-            }
-        });
-        return run.violations.isEmpty() && run.doubts.isEmpty()
-                ? Verdict.CLEAN
-                : new Verdict(List.copyOf(run.violations), List.copyOf(run.doubts));
+        Run run = new Run(descriptions, ownPrefixes);
+        // Jena follows a path, and Java a pattern, by recursion. The verdict must not depend on the caller's stack.
+        return run.hasOverflowed
+                ? ParserStack.onLargeStack(() -> new Run(descriptions, ownPrefixes).verdict())
+                : run.verdict();
     }
 
     /** A relative IRI keeps its generated one, because it has no other. */
@@ -269,19 +262,29 @@ public final class ShapeCheck {
         return Vocabulary.node(closure.names().get(node % closure.names().size()));
     }
 
-    /** The check of one registration. */
+    /** The check of one registration, which the constructor runs. */
     private final class Run {
 
         private final Set<String> violations = new TreeSet<>();
         private final Set<String> doubts = new TreeSet<>();
-        private final Budget budget = newBudget();
+        private final Budget budget = newBudget(STEPS_MAX);
         private final Map<String, String> ownPrefixes;
         private ShapeGraph data = new ShapeGraph();
         private Node provider = Node.ANY;
         private @Nullable ShapeText text;
+        private boolean hasOverflowed;
 
-        Run(Map<String, String> ownPrefixes) {
+        Run(Map<String, List<Statement>> descriptions, Map<String, String> ownPrefixes) {
             this.ownPrefixes = ownPrefixes;
+            descriptions.forEach((description, owned) -> {
+                if (!description.isEmpty() && violations.size() < FINDINGS_MAX) {
+                    judge(description, owned, descriptions.getOrDefault("", List.of()));
+                }
+            });
+        }
+
+        Verdict verdict() {
+            return new Verdict(List.copyOf(violations), List.copyOf(doubts));
         }
 
         private ShapeText text() {
@@ -291,10 +294,7 @@ public final class ShapeCheck {
             return text;
         }
 
-        void judge(String description, List<Statement> owned, List<Statement> parts) {
-            if (violations.size() >= FINDINGS_MAX) {
-                return;
-            }
+        private void judge(String description, List<Statement> owned, List<Statement> parts) {
             provider = original(new Iri(description));
             data = new ShapeGraph();
             data.budget = budget;
@@ -305,7 +305,8 @@ public final class ShapeCheck {
                     focusNodes().forEach(this::validateAll);
                     return violations;
                 });
-            } catch (InvalidArgument | StackOverflowError _) {
+            } catch (InvalidArgument | StackOverflowError e) {
+                hasOverflowed |= e instanceof StackOverflowError;
                 // What has been found is more useful than the limit.
                 if (violations.isEmpty()) {
                     violations.add(text().term(provider) + " cannot be checked within " + STEPS_MAX

@@ -35,6 +35,9 @@ final class ShapeCompiler {
 
     private static final int NESTING_MAX = 50;
 
+    /** The most work for all shapes together. */
+    private static final long STEPS_MAX = 20_000_000;
+
     private static final Set<String> TARGETS = words("targetClass targetNode targetSubjectsOf targetObjectsOf");
     private static final Set<String> SHAPE_LISTS = words("and or xone");
     private static final Set<String> SHAPE_LINKS = words("and or xone node property not qualifiedValueShape");
@@ -87,15 +90,23 @@ final class ShapeCompiler {
                 roots.add(triple.getSubject());
             }
         }
-        roots.forEach(root -> visit(root, root));
         Map<Node, Shape> parsed = new LinkedHashMap<>();
+        long stepsLeft = STEPS_MAX;
         for (Node root : roots) {
-            runnable.budget = ShapeCheck.newBudget();
+            Budget budget = ShapeCheck.newBudget(Math.min(ShapeCheck.STEPS_MAX, stepsLeft));
+            stated.budget = budget;
+            runnable.budget = budget;
             try {
-                targeted.add(runnable.budget.enforce(() -> ShapesParser.parseShape(parsed, runnable, root)));
+                targeted.add(budget.enforce(() -> {
+                    visit(root, root);
+                    return ShapesParser.parseShape(parsed, runnable, root);
+                }));
             } catch (RuntimeException | StackOverflowError e) {
                 warn(root, "is malformed or too complex, so it is ignored: " + ShapeText.cut(e.getMessage()));
+                enclosing.clear();
+                isWhole.putIfAbsent(root, false);
             }
+            stepsLeft -= budget.steps();
         }
         runnable.budget = null;
         parsed.values().forEach(shape -> ((List<Constraint>) shape.getConstraints()).replaceAll(BoundedPattern::of));

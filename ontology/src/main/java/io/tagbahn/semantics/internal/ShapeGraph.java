@@ -41,6 +41,10 @@ final class ShapeGraph extends GraphBase {
 
     /** Gives the terms of schema.org one scheme, because its own documents use both. */
     static Node withOneScheme(Node term) {
+        if (term.isLiteral() && Facts.isOfSchemaOrg(term.getLiteralDatatypeURI())) {
+            return asInTag(
+                    term, Facts.withBothSchemes(term.getLiteralDatatypeURI()).getFirst());
+        }
         return term.isURI() && Facts.isOfSchemaOrg(term.getURI())
                 ? Vocabulary.node(Facts.withBothSchemes(term.getURI()).getFirst())
                 : term;
@@ -49,15 +53,19 @@ final class ShapeGraph extends GraphBase {
     /** Adds a triple of an ontology. Its literal is spelled as in a tag, or {@code sh:in (0.50)} would match no description. */
     void addStated(Triple triple) {
         Node object = triple.getObject();
-        if (object.isLiteral() && object.getLiteralDatatypeURI().startsWith(Facts.XSD)) {
-            try {
-                object = FactInput.nodeOf(
-                        Literal.of(object.getLiteralLexicalForm(), new Iri(object.getLiteralDatatypeURI())));
-            } catch (InvalidArgument _) {
-                // No tag can hold it, so its spelling does not matter.
-            }
+        boolean isTyped = object.isLiteral() && object.getLiteralDatatypeURI().startsWith(Facts.XSD);
+        add(Triple.create(
+                triple.getSubject(),
+                triple.getPredicate(),
+                isTyped ? asInTag(object, object.getLiteralDatatypeURI()) : object));
+    }
+
+    private static Node asInTag(Node literal, String datatype) {
+        try {
+            return FactInput.nodeOf(Literal.of(literal.getLiteralLexicalForm(), new Iri(datatype)));
+        } catch (InvalidArgument _) {
+            return literal; // no tag can hold it, so its spelling does not matter
         }
-        add(Triple.create(triple.getSubject(), triple.getPredicate(), object));
     }
 
     @Override

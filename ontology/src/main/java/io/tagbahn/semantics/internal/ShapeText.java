@@ -3,9 +3,11 @@ package io.tagbahn.semantics.internal;
 
 import io.tagbahn.semantics.internal.description.DescriptionText;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.jena.graph.Node;
@@ -94,8 +96,9 @@ record ShapeText(PrefixMap prefixes) {
 
     /** Adds prefixes, unless the prefix or the namespace is taken. */
     ShapeText with(Map<String, String> more) {
+        Set<String> taken = new HashSet<>(prefixes.getMapping().values());
         new TreeMap<>(more).forEach((prefix, namespace) -> {
-            if (!prefixes.containsPrefix(prefix) && !prefixes.getMapping().containsValue(namespace)) {
+            if (!prefixes.containsPrefix(prefix) && taken.add(namespace)) {
                 prefixes.add(prefix, namespace);
             }
         });

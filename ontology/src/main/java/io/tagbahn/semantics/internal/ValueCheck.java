@@ -27,6 +27,9 @@ import java.util.regex.Pattern;
  */
 final class ValueCheck {
 
+    /** A node runs this check on an event loop. */
+    private static final int TAGS_MAX = 1_000;
+
     private static final String FUNCTIONAL = Facts.OWL + "FunctionalProperty";
     private static final List<String> INTEGERS = List.of(Facts.XSD + "integer");
     private static final Pattern FRACTION = Pattern.compile("\\.0*+[1-9]\\d*+$");
@@ -44,7 +47,7 @@ final class ValueCheck {
 
     List<TagWarning> warnings() {
         boolean hasFunctional = closure.node(FUNCTIONAL) >= 0;
-        for (Tag tag : tags) {
+        for (Tag tag : tags.stream().limit(TAGS_MAX).toList()) {
             if (tag instanceof Statement fact) {
                 checkRange(fact, closure.ranges(fact.predicate().value()));
                 if (hasFunctional && closure.isUnder(fact.predicate().value(), FUNCTIONAL)) {

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -173,6 +174,7 @@ class ShapeCheckTest {
     }
 
     @Test
+    @org.junit.jupiter.api.Tag("extended")
     void shapesThatDoubleAtEachLevelEndAtTheLimit() {
         String levels = IntStream.range(0, 40)
                 .mapToObj(i -> ":L%d sh:and ( :L%d :L%d ) .".formatted(i, i + 1, i + 1))
@@ -185,6 +187,51 @@ class ShapeCheckTest {
     }
 
     @Test
+    @org.junit.jupiter.api.Tag("extended")
+    void longestListGetsItsVerdictOnASmallStack() throws Exception {
+        ShapeCheck check = check("""
+                :S sh:targetClass :Carrier ;
+                   sh:property [ sh:path ( :stops [ sh:zeroOrMorePath rdf:rest ] rdf:first ) ; sh:maxExclusive 4998 ] .""");
+        List<Tag> tags = tags(IntStream.range(0, Description.STATEMENTS_MAX / 2 - 1)
+                .mapToObj(Integer::toString)
+                .collect(Collectors.joining(" ", ":acme a :Carrier ; :stops ( ", " ) .")));
+        FutureTask<ShapeCheck.Verdict> verdict = new FutureTask<>(() -> check.judge(tags, Map.of()));
+
+        new Thread(null, verdict, "small-stack", 256 << 10).start();
+
+        assertThat(verdict.get().violations()).singleElement().asString().endsWith("4998 (sh:maxExclusive 4998)");
+    }
+
+    @Test
+    @org.junit.jupiter.api.Tag("extended")
+    void compilingManyCostlyShapesEndsAtTheLimit() {
+        String shapes = IntStream.range(0, 2_000)
+                .mapToObj(i -> ":S" + i + " sh:targetClass :Carrier ; sh:in :endless .")
+                .collect(Collectors.joining("\n", ":endless rdf:first 1 ; rdf:rest :endless .", ""));
+
+        assertThat(check(shapes).warnings()).hasSize(2_000).allMatch(warning -> warning.contains("too complex"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {":kg", "rdf:JSON", "rdf:HTML", "rdf:XMLLiteral", "<https://schema.org/Date>"})
+    void datatypeOutsideXmlSchemaIsRecognized(String datatype) {
+        ShapeCheck check =
+                check(":S sh:targetClass :Carrier ; sh:property [ sh:path :p ; sh:datatype " + datatype + " ] .");
+
+        assertThat(violations(check, ":acme a :Carrier ; :p '3'^^" + datatype + " ."))
+                .isEmpty();
+        assertThat(violations(check, ":acme a :Carrier ; :p '3' .")).hasSize(1);
+    }
+
+    @Test
+    void numbersInShapesAreComparedAsTagsSpellThem() {
+        ShapeCheck check = check(":S sh:targetClass :Carrier ; sh:property [ sh:path :vat ; sh:in ( 0.10 0.20 ) ] .");
+
+        assertThat(violations(check, ":acme a :Carrier ; :vat 0.20 .")).isEmpty();
+    }
+
+    @Test
+    @org.junit.jupiter.api.Tag("extended")
     void descriptionAtItsSizeLimitIsJudged() {
         ShapeCheck check = check("""
                 :S sh:targetClass :Carrier ; sh:property [ sh:path :rate ; sh:node :Rate ] .

@@ -18,9 +18,11 @@ import org.apache.jena.shacl.ShaclValidator;
 import org.apache.jena.shacl.Shapes;
 import org.apache.jena.shacl.validation.ReportEntry;
 import org.apache.jena.shacl.validation.Severity;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the verdict on a provider's tags with the one that jena-shacl alone gives its document. */
+@Tag("extended")
 class ShapeParityTest {
 
     private static final int SEEDS = Integer.getInteger("shapes.seeds", 150);
@@ -100,6 +102,12 @@ class ShapeParityTest {
                     "'Abc'@en",
                     "'x'@de",
                     "true",
+                    "'3'^^:kg",
+                    "'3'^^xsd:int",
+                    "'{}'^^rdf:JSON",
+                    "'<b/>'^^rdf:HTML",
+                    "'P1D'^^xsd:duration",
+                    "'2027-01-01'^^<https://schema.org/Date>",
                     "'2027-01-01'^^xsd:date",
                     "'x'^^xsd:integer",
                     ":eu",
@@ -172,13 +180,33 @@ class ShapeParityTest {
                     () -> "[ " + (random.nextBoolean() ? constraint(depth - 1) : propertyShape(depth - 1)) + " ]";
             return switch (random.nextInt(depth <= 0 ? 7 : 10)) {
                 case 0 -> "sh:class " + oneOf(":Zone", ":Rate", ":Carrier");
-                case 1 -> "sh:datatype " + oneOf("xsd:integer", "xsd:decimal", "xsd:string", "xsd:date");
+                case 1 ->
+                    "sh:datatype "
+                            + oneOf(
+                                    "xsd:integer",
+                                    "xsd:decimal",
+                                    "xsd:string",
+                                    "xsd:date",
+                                    ":kg",
+                                    "rdf:langString",
+                                    "rdf:JSON",
+                                    "rdf:HTML",
+                                    "<https://schema.org/Date>");
                 case 2 -> "sh:nodeKind " + oneOf("sh:IRI", "sh:BlankNode", "sh:Literal", "sh:BlankNodeOrIRI");
                 case 3 -> oneOf("sh:minInclusive 2", "sh:maxExclusive 5.0", "sh:maxLength 9", "sh:languageIn ( 'en' )");
-                case 4 -> "sh:pattern " + oneOf("'^a'", "'t#(acme|eu)$'", "'^[0-9]+$'", "'^(a|x)b*'");
+                case 4 ->
+                    "sh:pattern "
+                            + oneOf(
+                                    "'^a'",
+                                    "'t#(acme|eu)$'",
+                                    "'^[0-9]+$'",
+                                    "'^ABC' ; sh:flags 'i'",
+                                    "'2.5' ; sh:flags 'q'",
+                                    "'^(a|x)b*'");
                 case 5 ->
                     random.nextBoolean() ? "sh:hasValue " + value() : "sh:in ( " + some(6, " ", this::value) + " )";
-                case 6 -> "sh:not [ sh:not [ sh:closed true ; sh:ignoredProperties ( rdf:type :code :within :p :q ) ] ]";
+                case 6 ->
+                    "sh:not [ sh:not [ sh:closed true ; sh:ignoredProperties ( rdf:type :code :within :p :q ) ] ]";
                 case 7 -> oneOf("sh:and", "sh:or", "sh:xone") + " ( " + some(3, " ", inner) + " )";
                 default -> oneOf("sh:not ", "sh:node ") + inner.get();
             };

@@ -18,7 +18,7 @@
  *   <li>{@code watchdog} follows the progress of all of these.
  * </ul>
  *
- * <p>The other threads may block. They do file I/O, name lookups, parsing, reasoning, long queries and scrapes.
+ * <p>The other threads may block. They do file I/O, name lookups, parsing, reasoning, the checks of shapes, long queries and scrapes.
  *
  * <p>To avoid deadlocks, a node's threads take their locks in these orders:
  *

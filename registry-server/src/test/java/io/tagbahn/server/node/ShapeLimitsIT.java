@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tagbahn.semantics.Description;
+import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.LeaseRef;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,8 +59,9 @@ class ShapeLimitsIT {
                             query("codes", ":acme a :Carrier ; :code " + numbers(2 * pairs, "%d", ", ") + " .")))
                     .hasMessageContaining("cannot be checked within");
 
-            List<CompletableFuture<Throwable>> slow = IntStream.range(0, 30)
+            List<CompletableFuture<Throwable>> slow = IntStream.range(0, 50)
                     .mapToObj(i -> query("slow", ":acme a :Carrier ; rdfs:label '" + "a".repeat(60) + i + "' ."))
+                    .map(request -> request.setContext(new CallContext().setDeadlineMillis(60_000)))
                     .map(request -> CompletableFuture.supplyAsync(
                             () -> catchThrowable(() -> thrift.advertise(request)), threads))
                     .toList();

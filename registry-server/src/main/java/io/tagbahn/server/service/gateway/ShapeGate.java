@@ -15,6 +15,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.internal.ShapeCheck;
 import io.tagbahn.semantics.internal.ShapeCheck.Verdict;
 import io.tagbahn.semantics.internal.description.OwnedIri;
+import io.tagbahn.server.cluster.read.RecordList;
 import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.protocol.Change;
@@ -200,7 +201,6 @@ public final class ShapeGate implements AutoCloseable {
                     recovers ? CompletableFuture.completedFuture(true) : hasReplica(owned, ScanCursor.START));
         }
 
-        /** The replica must violate a shape too, or a valid one would excuse edited statements about its named parts. */
         private CompletionStage<Boolean> hasReplica(List<String> owned, ScanCursor from) {
             RecordFilter.Builder filter = new RecordFilter.Builder(namespace);
             filter.addEntry(owned.getFirst());
@@ -208,16 +208,22 @@ public final class ShapeGate implements AutoCloseable {
                     .cluster()
                     .select(namespace, filter.build(), from, PAGE_RECORDS, deadlineNanos)
                     .thenComposeAsync(
-                            page -> page.records().stream()
-                                    .map(record -> RegistrationView.of(record).tags())
-                                    .filter(tags -> new HashSet<>(tags).containsAll(owned))
-                                    .findFirst()
-                                    .map(tags -> judge(Tag.parseAll("serviceTags", tags))
-                                            .thenApply(theirs ->
-                                                    !theirs.violations().isEmpty()))
-                                    .or(() -> page.next().map(next -> hasReplica(owned, next)))
-                                    .orElseGet(() -> CompletableFuture.completedFuture(false)),
-                            thread);
+                            page -> hasReplica(owned, page),
+                            guard.data().cluster().listings());
+        }
+
+        /** The replica must violate a shape too, or a valid one would excuse edited statements about its named parts. */
+        private CompletionStage<Boolean> hasReplica(List<String> owned, RecordList page) {
+            for (Change.RecordCopy record : page.records()) {
+                List<String> tags = RegistrationView.of(record).tags();
+                if (new HashSet<>(tags).containsAll(owned)) {
+                    return judge(tags.stream().map(Tag::parse).toList())
+                            .thenApply(verdict -> !verdict.violations().isEmpty());
+                }
+            }
+            return page.next()
+                    .map(next -> hasReplica(owned, next))
+                    .orElseGet(() -> CompletableFuture.completedFuture(false));
         }
     }
 }
