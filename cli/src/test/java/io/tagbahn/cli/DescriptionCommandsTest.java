@@ -217,11 +217,12 @@ final class DescriptionCommandsTest {
     }
 
     @Test
-    void unknownTermOfSharedStatementsGetsOneWarning() throws IOException {
-        assertThat(register(shop.root(), "vans", ":van a :shipping ; :from :depot . :depot :gate 1, 2, 3 .")
-                        .err())
-                .containsOnlyOnce("no ontology knows <" + SHOP + "depot>")
-                .doesNotContain("~");
+    void misspeltTermOfNamedPartsGetsOneWarningAndTheirNamesGetNone() throws IOException {
+        String turtle = ":van a :shipping ; :from :depot . :depot :gate 1, 2, 3 ; :for :shiping ; :by :shiping .";
+
+        assertThat(register(shop.root(), "vans", turtle).err())
+                .containsOnlyOnce("no ontology knows <" + SHOP + "shiping>")
+                .doesNotContain("~", "depot>:");
     }
 
     /** The ontology places {@code :direct-debit} under {@code :payment}. */
