@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.Description;
+import io.tagbahn.testsupport.Carriers;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -135,6 +136,35 @@ final class DescriptionCommandsTest {
     }
 
     @Test
+    void shapesRefuseEachMistakeWithAndWithoutANode() throws IOException {
+        Path shapes = Files.writeString(folder.resolve("carriers.ttl"), Carriers.SHAPES);
+        Path file = folder.resolve("carrier.ttl");
+        shop.succeed("ontology put " + shapes);
+        String register = "register --name swift --id swift-1 --address 10.0.0.9:80 --description " + file;
+        List<String> checks = List.of("to-tags " + file + " --ontology " + shapes, register + " --dry-run");
+
+        for (Carriers.Mistake mistake : Carriers.mistakes()) {
+            Files.writeString(file, mistake.description());
+            for (String command : List.of(checks.get(0), checks.get(1), register)) {
+                Outcome refused = TestingShop.run(shop.node(), shop.root(), command);
+                assertThat(refused.exitCode()).as("%s: %s", command, refused).isEqualTo(2);
+                assertThat(refused.err()).as(command).contains(mistake.named()).containsOnlyOnce("violates");
+                assertThat(refused.out()).isEmpty();
+            }
+        }
+
+        Files.writeString(file, Carriers.DOUBTFUL);
+        for (String check : List.of(checks.get(0), checks.get(1), checks.get(1) + " --persistent --json")) {
+            assertThat(shop.succeed(check).err()).containsOnlyOnce(Carriers.WARNING);
+        }
+        assertThat(TestingShop.run(shop.node(), shop.root(), "describe swift-1").exitCode())
+                .isOne();
+        assertThat(shop.succeed(register + " --once").err()).containsOnlyOnce(Carriers.WARNING);
+        shop.succeed("deregister swift-1");
+        shop.succeed("ontology remove --yes " + Carriers.IRI);
+    }
+
+    @Test
     void providerChoosesAmongSeveralRoots() throws IOException {
         String file = file(":one a :payment . :two a :shipping .");
         Outcome refused = TestingRun.of("to-tags", file);
@@ -153,6 +183,8 @@ final class DescriptionCommandsTest {
                         "--provider needs --description",
                         REGISTER + "--name x --description - --tags-file -",
                         "only one of",
+                        "register --name x --address 10.0.0.8:80 --dry-run -- true",
+                        "--dry-run cannot be combined with a command",
                         "discover --concept payment --without-ontology urn:x",
                         "--without-ontology needs --reasoner")
                 .forEach((command, error) -> assertThat(TestingShop.run(shop.node(), shop.root(), command)

@@ -9,6 +9,7 @@ import io.tagbahn.model.TagsWithAxioms;
 import io.tagbahn.semantics.internal.Jena;
 import io.tagbahn.semantics.internal.LeftOutAxioms;
 import io.tagbahn.semantics.internal.MemoryBudget;
+import io.tagbahn.semantics.internal.ShapeCheck;
 import io.tagbahn.semantics.internal.TermClosure;
 import io.tagbahn.semantics.internal.Vocabulary;
 import io.tagbahn.semantics.internal.VocabularyLint;
@@ -18,6 +19,7 @@ import io.tagbahn.semantics.internal.description.SourceStatements;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,11 +72,13 @@ public final class Description {
     private final Iri provider;
     private final List<Tag> tags;
     private final List<String> warnings;
+    private final Map<String, String> prefixes;
 
     /** Kept only if there are axioms. */
     private final Optional<SourceStatements> source;
 
-    private Description(DescriptionEncoder.Encoded encoded, List<String> parserWarnings) {
+    private Description(DescriptionEncoder.Encoded encoded, List<String> parserWarnings, Map<String, String> prefixes) {
+        this.prefixes = Map.copyOf(prefixes);
         this.provider = encoded.provider();
         this.source = Optional.of(encoded.source())
                 .filter(statements -> !statements.axioms().isEmpty());
@@ -151,7 +155,8 @@ public final class Description {
             }
             return new Description(
                             DescriptionEncoder.encode(graph, provider, Set.of(), MemoryBudget.UNLIMITED::charge),
-                            VocabularyLint.of(graph))
+                            VocabularyLint.of(graph),
+                            graph.getPrefixMapping().getNsPrefixMap())
                     .logWarnings("model");
         } catch (InvalidArgument e) {
             throw e.at("model");
@@ -205,10 +210,41 @@ public final class Description {
             return new Description(
                     DescriptionEncoder.encode(
                             parsed.graph(), named, read.source().bases(), memory::charge),
-                    parsed.warnings());
+                    parsed.warnings(),
+                    parsed.notes().prefixes());
         } catch (InvalidArgument e) {
             throw new InvalidArgument("document", DescriptionEncoder.withoutBase(e.reason()));
         }
+    }
+
+    /**
+     * Checks this description against the SHACL shapes of some ontologies, as a registry with these ontologies would. It needs no node,
+     * so it suits a unit test. Include the taxonomy, because a shape for a class also applies to the classes below it.
+     * Reading a taxonomy in YAML needs {@code org.yaml:snakeyaml}.
+     *
+     * <pre>{@code
+     * Ontology shapes = new OntologyReader().read(Path.of("shapes.ttl")).ontology();
+     * Ontology taxonomy = new OntologyReader().read(Path.of("taxonomy.yaml")).ontology();
+     * Description.read(Path.of("acme.ttl")).check(List.of(taxonomy, shapes));
+     * }</pre>
+     *
+     * @return warnings about shapes that do not run, shapes of a lesser severity, unknown terms and ranges. They are not logged.
+     * @throws InvalidArgument with the field {@code description} if it violates a shape, or needs an axiom that the ontologies lack
+     * @throws IllegalArgumentException if two ontologies have the same IRI
+     * @since 0.10.0
+     */
+    public List<String> check(Collection<Ontology> ontologies) {
+        ShapeCheck shapes = ShapeCheck.of(ontologies);
+        checkAxioms(shapes.closure(), MemoryBudget.UNLIMITED);
+        ShapeCheck.Verdict verdict = shapes.judge(tags, prefixes);
+        verdict.enforce();
+        List<String> ofTerms = shapes.closure().warnings(tags).stream()
+                .map(warning -> DescriptionText.withOriginalNames(warning.message()))
+                .toList();
+        return Stream.of(shapes.warnings(), verdict.warnings(), ofTerms)
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
     }
 
     /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.client.internal.runtime.ClientRuntime;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.NodeCall;
@@ -8,11 +9,15 @@ import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.ConceptPage;
 import io.tagbahn.model.ConceptQuery;
 import io.tagbahn.model.Criticality;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.OntologyDocument;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.OntologyReceipt;
+import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.Registrant;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.TagWarning;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -97,6 +102,24 @@ public final class RegistryOntologies {
     /** Asynchronous version of {@link #put(OntologyFile, ChangeOptions)}. */
     public CompletionStage<OntologyReceipt> putAsync(OntologyFile file, ChangeOptions options) {
         return runtime.callbacks().on(putting(file, options));
+    }
+
+    /**
+     * Fails as a registration would, or returns its warnings. It registers nothing.
+     *
+     * @hidden
+     */
+    @Internal
+    public List<TagWarning> checkRegistration(RegisterRequest request) {
+        try {
+            return await(call((node, context) -> node.advertise(request, Registrant.DRY_RUN, context)))
+                    .warnings();
+        } catch (InvalidArgument e) {
+            // A dry run has an invalid generation, so that a node that does not know dry runs stores nothing.
+            throw e.field().equals("generation")
+                    ? new InvalidArgument("dryRun", "needs nodes of release 0.10.0 or later; nothing was registered", e)
+                    : e;
+        }
     }
 
     private CompletableFuture<OntologyReceipt> putting(OntologyFile file, ChangeOptions options) {

@@ -3,12 +3,10 @@ package io.tagbahn.cli.command;
 
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.Description;
 import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -32,11 +30,11 @@ final class DescriptionOptions {
         return file.toString().equals("-");
     }
 
-    /** Returns the tags of a description, and prints its warnings. */
-    List<Tag> tags(Path file, Environment environment) {
+    /** Reads a description, and prints its warnings. */
+    Description read(Path file, Environment environment) {
         Description description = isStandardInput(file) ? readStandardInput(environment) : read(file);
         description.warnings().forEach(environment::printWarning);
-        return description.tags();
+        return description;
     }
 
     private Description read(Path file) {

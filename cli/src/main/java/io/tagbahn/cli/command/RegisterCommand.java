@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.command;
 
+import com.google.gson.JsonObject;
 import io.tagbahn.cli.console.ChangesRegistry;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
@@ -73,7 +74,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "Exits with 2 if another service has the id, or if another process takes it over.",
+            "Exits with 2 if the description violates a shape, if another service has the id, or if another process takes it over.",
             "",
             "Examples:",
             "  tagbahn register --name payments --address 10.0.0.5:8080 --concept card-payment",
@@ -200,10 +201,16 @@ public final class RegisterCommand implements Callable<Integer> {
     private boolean persistent;
 
     @Option(
+            names = "--dry-run",
+            description =
+                    "Only check that the registry would accept the registration, including its description, and exit.")
+    private boolean dryRun;
+
+    @Option(
             names = "--wait",
             paramLabel = "DURATION",
             description =
-                    "Wait this long for a registry that is not up yet, or is full. Default: --timeout or 1m. With --once or --persistent, the default is 0s, and a full registry is an error.")
+                    "Wait this long for a registry that is not up yet, or is full. Default: --timeout or 1m. With --once, --persistent or --dry-run, the default is 0s, and a full registry is an error.")
     private @Nullable Duration wait;
 
     @Option(
@@ -256,11 +263,14 @@ public final class RegisterCommand implements Callable<Integer> {
                                 kept -> deregister(kept) == ExitCode.DONE)
                         .run(command, () -> client.keepRegistered(instance, all, listener), listener.ended);
             }
-            if (!once && !persistent) {
+            if (!once && !persistent && !dryRun) {
                 return keepRegistered(client, config, instance, given);
             }
             RegistryWait.await(client, config, wait == null ? Duration.ZERO : wait, environment);
             List<Tag> all = withConcepts(given, client);
+            if (dryRun) {
+                return check(client, instance, all);
+            }
             return persistent ? registerPersistent(client, instance, all) : registerOnce(client, instance, all);
         }
     }
@@ -297,7 +307,7 @@ public final class RegisterCommand implements Callable<Integer> {
         if (words.indexOf("--") != words.size() - command.size() - 1) {
             throw new UsageError("unexpected argument '" + command.get(0) + "'; to run a command, put -- before it");
         }
-        for (String option : List.of("--once", "--persistent", "--wait", "--json")) {
+        for (String option : List.of("--once", "--persistent", "--dry-run", "--wait", "--json")) {
             if (parsed.hasMatchedOption(option)) {
                 throw new UsageError(option + " cannot be combined with a command");
             }
@@ -322,6 +332,26 @@ public final class RegisterCommand implements Callable<Integer> {
 
     private Optional<IdHolder> holder(RegistryClient client, Instance instance) {
         return IdHolder.find(client, instance.id(), startDelayMax());
+    }
+
+    private int check(RegistryClient client, Instance instance, List<Tag> all) {
+        checkId(client, instance);
+        List<TagWarning> warnings = client.ontologies()
+                .checkRegistration(
+                        persistent
+                                ? RegisterRequest.persistent(instance, all)
+                                : part(instance, all, RegisterMode.REPLACE, OptionalLong.empty()));
+        printWarnings(environment, warnings);
+        if (json.isEnabled()) {
+            JsonObject document = new JsonObject();
+            document.addProperty("instanceId", instance.id().value());
+            document.addProperty("tags", all.size());
+            document.addProperty("dryRun", true);
+            environment.out().json(document);
+        } else {
+            environment.out().line("would register " + instance.id() + " with " + Plural.of(all.size(), "tag"));
+        }
+        return ExitCode.DONE;
     }
 
     private int registerPersistent(RegistryClient client, Instance instance, List<Tag> all) {
@@ -371,7 +401,9 @@ public final class RegisterCommand implements Callable<Integer> {
             }
             all.addAll(read);
         }
-        List<Tag> described = description == null ? List.of() : descriptionOptions.tags(description, environment);
+        List<Tag> described = description == null
+                ? List.of()
+                : descriptionOptions.read(description, environment).tags();
         all.addAll(described);
         return TagsWithAxioms.derive(all, described);
     }
@@ -489,10 +521,7 @@ public final class RegisterCommand implements Callable<Integer> {
 
     private void print(LeaseGrant grant, int count, long startNanos, List<TagWarning> warnings) {
         long millis = TimeUnit.NANOSECONDS.toMillis(environment.nanos().getAsLong() - startNanos);
-        warnings.stream()
-                .distinct()
-                .forEach(warning -> environment.printWarning(
-                        DescriptionText.withOriginalNames(warning.tag() + ": " + warning.message())));
+        printWarnings(environment, warnings);
         if (json.isEnabled()) {
             environment.out().json(JsonOutput.of(grant, count, millis));
         } else {
@@ -507,6 +536,13 @@ public final class RegisterCommand implements Callable<Integer> {
                             + grant.copiesMade() + " of " + Plural.of(grant.copiesWanted(), "copy", "copies"));
         }
         environment.out().flush();
+    }
+
+    static void printWarnings(Environment environment, List<TagWarning> warnings) {
+        warnings.stream()
+                .distinct()
+                .forEach(warning -> environment.printWarning(
+                        DescriptionText.withOriginalNames(warning.tag() + ": " + warning.message())));
     }
 
     private static <T> T joined(CompletableFuture<T> future) {

@@ -207,7 +207,7 @@ final class RegisteredProcess {
 
     /** Standard output belongs to the child. */
     private void printRegistered(LeaseGrant grant) {
-        grant.warnings().forEach(warning -> environment.printWarning(warning.tag() + ": " + warning.message()));
+        RegisterCommand.printWarnings(environment, grant.warnings());
         environment.printStatus("registered " + grant.instanceId());
     }
 
