@@ -18,6 +18,7 @@ from runtimes import TESTS
 
 NS = "https://shop.example/ns#"
 LANGUAGES = ("python", "node")
+CARRIERS = ROOT / "tests/support/src/main/resources/io/tagbahn/testsupport/carriers"
 
 
 def offer(provider, fee):
@@ -42,6 +43,7 @@ class Relay(socketserver.StreamRequestHandler):
                     if self.server.mode == "old":
                         request = request.replace(b"toTags", b"absent", 1)
                     self.server.conversions += b"toTags" in request
+                    self.server.registrations += b"advertise" in request
                     node.sendall(request)
                     self.wfile.write(read_frame(responses).replace(b"absent", b"toTags"))
 
@@ -77,11 +79,12 @@ class DescriptionsTest(unittest.TestCase):
     def relay(self, mode):
         server = self.serve(Relay)
         server.node, server.mode, server.conversions = tuple(self.node.address.split(":")), mode, 0
+        server.registrations = 0
         return server
 
-    def provider(self, name, registry):
+    def provider(self, name, registry, limits=None):
         """Starts a provider without Java on its path. Returns a function that registers or updates it."""
-        limits = {"names": [name], "concepts": [f"{NS}payment"], "tagPrefixes": [NS + name]}
+        limits = limits or {"names": [name], "concepts": [f"{NS}payment"], "tagPrefixes": [NS + name]}
         token = self.node.request("POST", "/v1/tokens", self.operator, {"scopes": ["register"], "limits": limits})
         variables = {"TAGBAHN_REGISTRY": registry, "TAGBAHN_TOKEN": token["token"], "PATH": ""}
         command = [*self.commands[name], name, self.serve(Charge).address]
@@ -111,6 +114,40 @@ class DescriptionsTest(unittest.TestCase):
             self.expect(name, offer(name, 1))
             self.assertEqual("registered", send(description=None))
             self.expect(name, None)
+
+    def test_shapes_refuse_each_mistake_and_warn_once(self):
+        command = [LAUNCHER, "ontology", "put", CARRIERS / "shapes.ttl", "--registry", self.node.address]
+        self.work.run(command, {"TAGBAHN_TOKEN": self.operator})
+        valid = (CARRIERS / "swift.ttl").read_text()
+        mistakes = [line.split("\t") for line in (CARRIERS / "mistakes.tsv").read_text().splitlines() if line[0] != "#"]
+        for name in LANGUAGES:
+            relay = self.relay("current")
+            send = self.provider(name, relay.address, {"names": [name], "tagPrefixes": ["http"]})
+            for phase in ("start", "update"):
+                for right, wrong, *named in mistakes:
+                    refusal = send(description=valid.replace(right, wrong))
+                    for text in ("InvalidArgument", "swift", *named):
+                        self.assertIn(text, refusal)
+                if phase == "start":
+                    self.assertEqual("registered", send(description=valid))
+            self.expect(name, valid)
+            self.assertLessEqual(relay.registrations, 2 * len(mistakes) + 1, "no refused description is sent again")
+
+            self.assertEqual("registered", send(description=valid.replace("+49 ", "0")))
+            self.assertEqual("registered", send(weight=7))
+            self.assertEqual(1, (self.work.path / f"provider-{name}.log").read_text().count("Add the country code"))
+
+    def test_a_running_provider_returns_although_the_shapes_have_changed(self):
+        providers = {name: self.provider(name, self.node.address) for name in LANGUAGES}
+        for name, send in providers.items():
+            self.assertEqual("registered", send(description=offer(name, 7)))
+        variables = {"TAGBAHN_TOKEN": self.operator, "TAGBAHN_REGISTRY": self.node.address}
+        self.work.run([LAUNCHER, "ontology", "put", ROOT / "examples/payments/shapes.ttl", "--yes"], variables)
+        self.addCleanup(self.work.run, [LAUNCHER, "ontology", "remove", "https://shop.example/shapes"], variables)
+        for name, send in providers.items():
+            self.node.request("DELETE", f"/v1/instances/{name}", self.operator)
+            send(description=offer(name, 8))
+            eventually(lambda name=name: self.expect(name, offer(name, 7)))
 
     def test_a_description_waits_for_a_node_that_converts_it_once(self):
         for name in LANGUAGES:

@@ -81,6 +81,8 @@ class Registration {
   #generation = 0;
   /** @type {Grant | undefined} */
   #grant;
+  /** @type {Set<string>} Those of the last grant. */
+  #warnings = new Set();
   #expiresAt = 0;
 
   /**
@@ -345,6 +347,8 @@ class Registration {
       serviceTags: [...tags, ...descriptionTags, ...this.#concepts],
       leaseMillis: this.#leaseMillis,
       generation: this.#generation,
+      // A registry that has lost the instance does not check it again, unless it is marked as new.
+      newProcess: !isDeepStrictEqual([tags, descriptionTags], [this.#grant?.content.tags, this.#grant?.descriptionTags]),
     };
   }
 
@@ -359,8 +363,11 @@ class Registration {
     this.#expiresAt = sentAt + leaseMillis;
     this.#phase = 'registered';
     this.#shared.logger.info(`registered ${this.id}`);
-    for (const { tag, message } of warnings ?? []) {
-      this.#shared.logger.warn(`${this.id}: ${tag}: ${message}`);
+    // The registry repeats its warnings whenever the same tags are registered, for example with another weight.
+    const logged = this.#warnings;
+    this.#warnings = new Set(warnings?.map((/** @type {{tag: string, message: string}} */ { tag, message }) => `${tag}: ${message}`));
+    for (const warning of this.#warnings.difference(logged)) {
+      this.#shared.logger.warn(`${this.id}: ${warning}`);
     }
   }
 

@@ -128,6 +128,7 @@ class Registration:
         self._phase: State = "registering"
         self._generation = 0  # The highest one that was sent.
         self._grant: Grant | None = None
+        self._warnings: list[str] = []  # Those of the last grant.
         self._expires_at = 0.0
 
     @property
@@ -347,7 +348,10 @@ class Registration:
         instance.weight = content.weight
         instance.status = ttypes.InstanceStatus.DRAINING if content.draining else None
         tags = [*content.tags, *description_tags, *self._concepts]
-        return ttypes.RegisterQuery(instance, tags, self._lease_millis, generation=self._generation)
+        # A registry that has lost the instance does not check it again, unless it is marked as new.
+        accepted = self._grant and (self._grant.content.tags, self._grant.description_tags)
+        is_new = accepted != (content.tags, description_tags)
+        return ttypes.RegisterQuery(instance, tags, self._lease_millis, generation=self._generation, newProcess=is_new)
 
     def _granted(self, lease: Any, content: Content, description_tags: tuple[str, ...], sent_at: float) -> None:
         seconds, heartbeat_seconds = lease.leaseMillis / 1000, lease.heartbeatMillis / 1000
@@ -358,8 +362,11 @@ class Registration:
         self._expires_at = sent_at + self._grant.lease_seconds
         self._phase = "registered"
         log.info("registered %s", self.id)
-        for warning in lease.warnings or ():
-            log.warning("%s: %s: %s", self.id, warning.tag, warning.message)
+        # The registry repeats its warnings whenever the same tags are registered, for example with another weight.
+        logged, self._warnings = self._warnings, [f"{each.tag}: {each.message}" for each in lease.warnings or ()]
+        for warning in self._warnings:
+            if warning not in logged:
+                log.warning("%s: %s", self.id, warning)
 
     def _stand_by(self) -> None:
         log.info("another process has registered %s; standing by", self.id)

@@ -14,6 +14,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.server.node.RegistryCluster;
+import io.tagbahn.testsupport.Carriers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -83,6 +84,38 @@ class DescriptionPropertyTest {
             assertThatThrownBy(application.getBean(ContextRefresher.class)::refresh)
                     .isInstanceOf(InvalidArgument.class)
                     .hasMessageContaining("upload it in an ontology");
+            try (ConfigurableApplicationContext successor = Shop.consumer(cluster.addresses(), arguments)) {
+                RegistryClient refused = successor.getBean(RegistryClient.class);
+                await().until(() -> refused.registrations().isEmpty());
+            }
+            awaitRegistered(registry, first);
+        }
+    }
+
+    @Test
+    void shapesRefuseEachMistakeOnARefreshAndOneAtTheStart(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("swift.ttl"), Carriers.VALID);
+        String[] arguments = {
+            "--tagbahn.registration.port=8080",
+            "--tagbahn.registration.instance-id=acme-1",
+            "--tagbahn.registration.tags=eu",
+            "--tagbahn.registration.description=" + file
+        };
+        try (RegistryCluster cluster = RegistryCluster.start(folder, 1);
+                ConfigurableApplicationContext application = Shop.consumer(cluster.addresses(), arguments)) {
+            RegistryClient registry = application.getBean(RegistryClient.class);
+            byte[] shapes = Carriers.SHAPES.getBytes(StandardCharsets.UTF_8);
+            registry.ontologies().put(new OntologyFile(new Iri(Carriers.IRI), RdfFormat.TURTLE, shapes));
+            Description first = Description.read(file);
+            awaitRegistered(registry, first);
+
+            for (Carriers.Mistake mistake : Carriers.mistakes()) {
+                Files.writeString(file, mistake.description());
+                assertThatThrownBy(application.getBean(ContextRefresher.class)::refresh)
+                        .isInstanceOfSatisfying(
+                                InvalidArgument.class,
+                                refusal -> assertThat(refusal.getMessage()).contains(mistake.named()));
+            }
             try (ConfigurableApplicationContext successor = Shop.consumer(cluster.addresses(), arguments)) {
                 RegistryClient refused = successor.getBean(RegistryClient.class);
                 await().until(() -> refused.registrations().isEmpty());

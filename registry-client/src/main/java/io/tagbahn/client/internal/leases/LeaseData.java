@@ -2,9 +2,12 @@
 package io.tagbahn.client.internal.leases;
 
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagsWithAxioms;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The content of a registration: an instance, its tags, and the generation that orders it after earlier versions. */
 record LeaseData(Instance instance, List<Tag> tags, long generation) {
@@ -16,6 +19,14 @@ record LeaseData(Instance instance, List<Tag> tags, long generation) {
     /** Returns whether the tags of both leave out the same axioms, or none. */
     boolean hasAxiomsOf(LeaseData other) {
         return TagsWithAxioms.documentOf(tags).equals(TagsWithAxioms.documentOf(other.tags));
+    }
+
+    boolean hasStatementsOf(LeaseData other) {
+        return statements().equals(other.statements());
+    }
+
+    private Set<Tag> statements() {
+        return tags.stream().filter(Statement.class::isInstance).collect(Collectors.toSet());
     }
 
     LeaseData withoutAxioms() {

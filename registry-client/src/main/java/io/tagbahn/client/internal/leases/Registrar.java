@@ -19,10 +19,12 @@ import io.tagbahn.model.Registrant;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.StaleGeneration;
+import io.tagbahn.model.TagWarning;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.text.Plural;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -122,7 +124,7 @@ final class Registrar {
         long sentAtNanos = timing.nowNanos();
         // Axioms are checked only once, so that a registry that has lost an ontology takes the instance back.
         LeaseData data = lease.accepted.filter(sent::hasAxiomsOf).isPresent() ? sent.withoutAxioms() : sent;
-        calls.register(data, lease.accepted.isEmpty() ? Registrant.NEW_PROCESS : Registrant.SAME_PROCESS)
+        calls.register(data, registrant(lease, sent))
                 .whenComplete((grant, error) -> timing.post(() -> {
                     lease.inFlight = false;
                     if (lease.state.isFinal()) {
@@ -134,6 +136,13 @@ final class Registrar {
                         onFailure(lease, sent, Failures.of(error));
                     }
                 }));
+    }
+
+    /** A registry that has lost an instance takes it back from the same process unchecked, so only accepted facts are sent that way. */
+    private static Registrant registrant(LeaseState lease, LeaseData sent) {
+        return lease.accepted
+                .map(accepted -> sent.hasStatementsOf(accepted) ? Registrant.SAME_PROCESS : Registrant.UNKNOWN)
+                .orElse(Registrant.NEW_PROCESS);
     }
 
     private static boolean lacksCopies(LeaseGrant grant) {
@@ -148,6 +157,7 @@ final class Registrar {
         if (lacksCopies(grant) && !isRepeat) {
             heartbeat.beatSoon();
         }
+        logNewWarnings(lease, grant);
         lease.accepted = Optional.of(sent);
         lease.generationSent = Math.max(lease.generationSent, sent.generation());
         lease.generationKnown = sent.generation();
@@ -166,8 +176,6 @@ final class Registrar {
                     "registered {} with {}",
                     lease.id.value(),
                     Plural.of(sent.tags().size(), "tag"));
-            grant.warnings()
-                    .forEach(warning -> log.warn("{}: {}: {}", grant.instanceId(), warning.tag(), warning.message()));
             lease.events.execute(() -> lease.handle.onRegistered(grant));
         } else if (before == RegistrationState.LOST || before == RegistrationState.STANDBY) {
             log.info("registered {} again", lease.id.value());
@@ -188,6 +196,14 @@ final class Registrar {
                     requestedMillis,
                     grant.lease().toMillis());
         }
+    }
+
+    /** The registry repeats its warnings whenever the same tags are registered, for example with another weight. */
+    private static void logNewWarnings(LeaseState lease, LeaseGrant grant) {
+        List<TagWarning> logged = lease.grant.map(LeaseGrant::warnings).orElse(List.of());
+        grant.warnings().stream()
+                .filter(warning -> !logged.contains(warning))
+                .forEach(warning -> log.warn("{}: {}: {}", grant.instanceId(), warning.tag(), warning.message()));
     }
 
     private void onFailure(LeaseState lease, LeaseData sent, RegistryException error) {
