@@ -118,3 +118,30 @@ test('a search shows each matching version whole, and reads further descriptions
   await last.locator('summary').click();
   assert.match(await last.locator('pre').textContent(), /<> a :payment ;\s+:note "<img src=x>"/);
 });
+
+test('an upload lists the descriptions that its shapes would refuse, and a registration shows its violation', async () => {
+  const inCents = `${PREFIX} :hooli-pay a :card-payment ; :offers [ :currency :EUR ; :fee 25 ] .`;
+  const button = name => page.getByRole('button', { name, exact: true });
+  const dialog = text => page.locator('dialog[open]', { hasText: text }).waitFor();
+  await register('hooli', inCents);
+  await page.goto(node.url + '#/ontologies');
+  await page.locator('#content').fill(await example('shapes.ttl'));
+  await button('Upload…').click();
+  await dialog(/This change is breaking.*hooli-pay.*not in cents/s);
+  assert.doesNotMatch(await page.locator('dialog[open]').textContent(), /acme|~d|--yes/);
+  await button('Upload').click();
+  await button('Upload anyway').click();
+  await page.getByText('Upload result').waitFor();
+
+  await page.goto(node.url + '#/services');
+  await button('Register…').click();
+  const field = name => page.locator(`dialog[open] [name=${name}]`);
+  for (const [name, value] of Object.entries({ service: 'hooli', host: '127.0.0.1', port: '9103', description: inCents.replace('25', '30') })) {
+    await field(name).fill(value);
+  }
+  await button('Register').click();
+  await dialog(/Description: .*hooli-pay.*not in cents/s);
+  await field('description').fill(inCents.replace('25', '0.30'));
+  await button('Register').click();
+  await page.getByText('Registered hooli/127.0.0.1:9103').waitFor();
+});
