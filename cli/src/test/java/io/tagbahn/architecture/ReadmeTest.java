@@ -28,7 +28,7 @@ final class ReadmeTest {
     @CsvSource({
         "README.md, java", "README.md, turtle", "README.md, sparql",
         "docs/guides/jena.md, java", "docs/guides/jena.md, turtle", "docs/guides/jena.md, sparql",
-        "docs/tutorial.md, turtle", "docs/tutorial.md, sparql"
+        "docs/tutorial.md, turtle", "docs/tutorial.md, sparql", "docs/guides/shapes.md, turtle"
     })
     void codeIsFromTheExample(String page, String language) throws IOException {
         // The example has no rules, so DocumentedExamplesTest runs the code that applies them.

@@ -24,6 +24,8 @@ final class DemoTest {
                         excerpt("taxonomy.yaml", "ontology:"),
                         excerpt("acme.ttl", ":acme-pay"),
                         excerpt("globex.ttl", ":globex-pay"),
+                        "shapes refuse a new version",
+                        "A fee is one number from 0 to 5, not in cents",
                         excerpt("cheapest.rq", "SELECT"),
                         "EUR  :acme-pay    fee 0.25",
                         "paid acme in EUR",

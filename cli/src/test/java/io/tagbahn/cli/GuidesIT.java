@@ -29,6 +29,7 @@ final class GuidesIT {
                 "docs/guides/registration.md",
                 "docs/guides/ontologies.md",
                 "docs/guides/taxonomy.md",
+                "docs/guides/shapes.md",
                 "docs/guides/router.md",
                 "docs/guides/release-gradually.md",
                 "docs/guides/find-out-why.md",

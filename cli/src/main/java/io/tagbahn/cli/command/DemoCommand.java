@@ -13,9 +13,12 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.client.calls.CallFailure;
 import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.MatchQuery;
@@ -169,6 +172,7 @@ public final class DemoCommand implements Callable<Integer> {
 
     private void showTaxonomy(RegistryClient client) {
         client.ontologies().put(DemoPayments.taxonomy());
+        client.ontologies().put(DemoPayments.shapes());
         narrate("", "1. The taxonomy of examples/payments says that cards and wallets are kinds of payment:", "");
         quote(DemoPayments.excerpt(DemoPayments.TAXONOMY));
     }
@@ -187,7 +191,19 @@ public final class DemoCommand implements Callable<Integer> {
             quote(DemoPayments.excerpt(provider.name() + ".ttl"));
         }
         showOwners(client, providers.getFirst().name());
+        showRefusal(client, byAddress.keySet().iterator().next());
         return byAddress;
+    }
+
+    private void showRefusal(RegistryClient client, String address) {
+        Instance instance = Instance.of(new ServiceName("acme"), HostPort.parse(address));
+        try {
+            client.registerPersistent(instance, DemoPayments.withFeeInCents().tags());
+            throw new IllegalStateException("the registry has accepted a fee in cents");
+        } catch (InvalidArgument refusal) {
+            narrate("", "The example's SHACL shapes refuse a new version with a fee in cents:");
+            quote(refusal.reason().replace(": ", ":\n"));
+        }
     }
 
     private void showOwners(RegistryClient client, String provider) {

@@ -16,6 +16,7 @@ import io.tagbahn.client.calls.HttpCaller;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.semantics.Description;
+import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.text.Durations;
 import java.io.IOException;
@@ -76,6 +77,16 @@ final class DemoPayments implements AutoCloseable {
 
     static OntologyFile taxonomy() {
         return OntologyFile.taxonomy(ONTOLOGY, file(TAXONOMY));
+    }
+
+    static OntologyFile shapes() {
+        return new OntologyFile(new Iri("https://shop.example/shapes"), RdfFormat.TURTLE, file("shapes.ttl"));
+    }
+
+    /** Returns acme's description with a mistake that the shapes refuse. */
+    static Description withFeeInCents() {
+        String turtle = new String(file("acme.ttl"), UTF_8).replace(":fee 0.25", ":fee 25");
+        return Description.read("acme.ttl", turtle.getBytes(UTF_8));
     }
 
     static Description description(String provider) {

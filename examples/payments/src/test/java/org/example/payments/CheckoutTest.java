@@ -27,7 +27,8 @@ class CheckoutTest {
     private static final Path QUERY = Path.of("cheapest.rq");
 
     @RegisterExtension
-    static final TagbahnExtension tagbahn = new TagbahnExtension().withTaxonomy(Path.of("taxonomy.yaml"));
+    static final TagbahnExtension tagbahn =
+            new TagbahnExtension().withTaxonomy(Path.of("taxonomy.yaml")).withTaxonomy(Path.of("shapes.ttl"));
 
     private Provider acme;
     private Provider globex;
