@@ -26,7 +26,7 @@ class HostNamesTest {
 
     /** @param arguments the registry's address */
     public static void main(String[] arguments) {
-        RestClient client = Shop.consumer(arguments[0], "--tagbahn.read-timeout=1m")
+        RestClient client = Shop.consumer(arguments[0], "--tagbahn.read-timeout=1m", "--tagbahn.discovery.timeout=1m")
                 .getBean(RestClient.Builder.class)
                 .build();
         for (int i = 0; i < 4; i++) {
