@@ -3,6 +3,7 @@ package io.tagbahn.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.Gson;
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.Description;
@@ -152,6 +153,17 @@ final class DescriptionCommandsTest {
                 assertThat(refused.out()).isEmpty();
             }
         }
+
+        String tags = new Gson()
+                .toJson(Description.read(file).tags().stream()
+                        .map(Tag::spelling)
+                        .toList());
+        Path instances = Files.writeString(
+                folder.resolve("carriers.yaml"),
+                "instances: [{service: swift, host: 10.0.0.9, port: 80, tags: " + tags + "}]");
+        Outcome applied = TestingShop.run(shop.node(), shop.root(), "apply --dry-run --file " + instances);
+        assertThat(applied.exitCode()).as("%s", applied).isEqualTo(2);
+        assertThat(applied.err()).contains("violates");
 
         Files.writeString(file, Carriers.DOUBTFUL);
         for (String check : List.of(checks.get(0), checks.get(1), checks.get(1) + " --persistent --json")) {

@@ -20,6 +20,7 @@ import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StaleGeneration;
+import io.tagbahn.semantics.internal.description.OwnedIri;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.Plural;
 import io.tagbahn.text.TextFile;
@@ -106,6 +107,7 @@ public final class ApplyCommand implements Callable<Integer> {
         List<LeaseRef> deletions = deletions(changes, refused);
         Consumer<InstanceId> printWrite = id -> print(changes.replaces(id) ? "updated" : "created", id);
         if (dryRun) {
+            writes.stream().filter(ApplyCommand::hasDescription).forEach(client.ontologies()::checkRegistration);
             writes.stream().map(Reconciliation::id).forEach(id -> {
                 printWrite.accept(id);
                 if (changes.owners().containsKey(id)) {
@@ -138,6 +140,11 @@ public final class ApplyCommand implements Callable<Integer> {
         result.addProperty("refused", refused.size());
         json.printIfEnabled(environment, result);
         return refused.isEmpty() ? ExitCode.DONE : ExitCode.USAGE;
+    }
+
+    private static boolean hasDescription(RegisterRequest request) {
+        return request.tags().stream()
+                .anyMatch(tag -> OwnedIri.subjectOf(tag.spelling()).isPresent());
     }
 
     private boolean isProtected(Reconciliation changes, RegisterRequest request) {
