@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
@@ -112,16 +113,20 @@ public final class ShapeCheck {
                         .thenComparing(ontology -> ontology.iri().value()))
                 .toList();
         List<Triple> stated = ordered.stream()
-                .flatMap(ontology -> ontology.shapes().triples().stream())
+                .flatMap(ontology -> ontology.shapes().triples().stream().map(triple -> scoped(triple, ontology)))
                 .toList();
+        List<String> mistakes = new ArrayList<>();
+        ordered.stream()
+                .filter(ontology -> ontology.shapes().hasWrongNamespace())
+                .forEach(ontology -> mistakes.add("the shapes of " + ontology.iri()
+                        + " are ignored, because SHACL's namespace is <" + StatedShapes.SH + ">, with http"));
         if (stated.isEmpty()) {
-            this.warnings = List.of();
+            this.warnings = List.copyOf(mistakes);
             this.shapes = null;
             return;
         }
         ordered.forEach(ontology -> prefixes.add(ontology.notes().prefixes()));
         ShapeCompiler compiled = new ShapeCompiler(stated, text(Map.of()));
-        this.warnings = List.copyOf(compiled.warnings);
         this.shapes = compiled.shapes;
         for (Shape shape : compiled.targeted) {
             shape.getTargets()
@@ -130,6 +135,9 @@ public final class ShapeCheck {
                                     new Target(target.getTargetType(), target.getObject()), _ -> new ArrayList<>())
                             .add(shape));
         }
+        mistakes.addAll(compiled.warnings);
+        shapesByTarget.keySet().stream().flatMap(this::misspelling).sorted().forEach(mistakes::add);
+        this.warnings = List.copyOf(mistakes);
         compiled.properties.removeAll(List.of(RDF.Nodes.type, RDFS.Nodes.subClassOf));
         for (Ontology ontology : ordered) {
             List<Node> read = ontology.shapes().predicates().stream()
@@ -140,9 +148,27 @@ public final class ShapeCheck {
                     read.isEmpty() ? Graph.emptyGraph : reparse.apply(ontology).graph();
             read.forEach(predicate -> graph.find(Node.ANY, predicate, Node.ANY).forEach(fact -> {
                 memory.charge(FACT_BYTES + fact.getObject().toString().length());
-                facts.addStated(fact);
+                facts.addStated(scoped(fact, ontology));
             }));
         }
+    }
+
+    /** Every document numbers its blank nodes from zero, so those of different ontologies would merge. */
+    private static Triple scoped(Triple triple, Ontology ontology) {
+        UnaryOperator<Node> scope = term -> term.isBlank()
+                ? NodeFactory.createBlankNode(
+                        term.getBlankNodeLabel() + " " + ontology.iri().value())
+                : term;
+        return Triple.create(scope.apply(triple.getSubject()), triple.getPredicate(), scope.apply(triple.getObject()));
+    }
+
+    private Stream<String> misspelling(Target target) {
+        return Stream.of(target.term())
+                .filter(term -> target.type() == TargetType.targetClass && term.isURI())
+                .map(term -> new Iri(term.getURI()))
+                .filter(type -> !closure.knows(type))
+                .flatMap(type -> closure.probablyMeant(type).stream()
+                        .map(meant -> "a shape targets the unknown class " + type + "; did you mean " + meant + "?"));
     }
 
     static Budget newBudget(long stepsMax) {

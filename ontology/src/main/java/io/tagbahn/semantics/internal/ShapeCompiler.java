@@ -113,7 +113,9 @@ final class ShapeCompiler {
         for (Triple triple : triples) {
             Node shape = triple.getSubject();
             String name = nameOf(triple);
-            if (shape.isURI() && !isWhole.containsKey(shape) && !name.isEmpty() && !ANNOTATIONS.contains(name)) {
+            boolean isOutermost =
+                    shape.isURI() || stated.around(Node.ANY, shape).isEmpty();
+            if (isOutermost && !isWhole.containsKey(shape) && !name.isEmpty() && !ANNOTATIONS.contains(name)) {
                 warn(shape, "is ignored, because it has no target of SHACL Core, such as sh:targetClass");
             }
         }

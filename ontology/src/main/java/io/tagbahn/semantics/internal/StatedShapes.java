@@ -53,6 +53,11 @@ public record StatedShapes(List<Triple> triples, Set<String> predicates, long by
         return new StatedShapes(List.copyOf(triples), predicates, bytes);
     }
 
+    /** Returns whether the document writes SHACL's namespace with {@code https}. */
+    boolean hasWrongNamespace() {
+        return predicates.stream().anyMatch(iri -> iri.startsWith("https://www.w3.org/ns/shacl#"));
+    }
+
     /** A shape that is also a class has an implicit class target (SHACL, section 2.1.3.3). */
     private static boolean isOwnTarget(Graph graph, Node shape) {
         return graph.contains(shape, RDF.Nodes.type, RDFS.Nodes.Class)

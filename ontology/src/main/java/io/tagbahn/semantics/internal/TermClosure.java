@@ -162,7 +162,8 @@ public final class TermClosure {
     public TermClosure withShapes(
             Collection<Ontology> ontologies, UnaryOperator<Ontology> reparse, MemoryBudget memory) {
         return ontologies.stream()
-                        .allMatch(ontology -> ontology.shapes().triples().isEmpty())
+                        .allMatch(ontology -> ontology.shapes().triples().isEmpty()
+                                && !ontology.shapes().hasWrongNamespace())
                 ? this
                 : new TermClosure(
                         this, history, leaves, facts, Optional.of(new ShapeCheck(ontologies, this, reparse, memory)));

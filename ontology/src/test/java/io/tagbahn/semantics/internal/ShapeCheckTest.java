@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
 import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.RdfFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +67,38 @@ class ShapeCheckTest {
                 .isInstanceOf(InvalidArgument.class)
                 .hasMessage("description: violates the ontologies' shapes: :acme has :price 5, 95: Give one price."
                         + " (sh:maxCount 1)");
+    }
+
+    @Test
+    void blankNodesOfDifferentOntologiesStayApart() {
+        ShapeCheck check = ShapeCheck.of(Stream.of(
+                        "[] sh:targetClass :Air ; sh:property [ sh:path :zone ; sh:in ( :eu ) ] .",
+                        "[] sh:targetClass :Sea ; sh:property [ sh:path :port ; sh:minCount 1 ] .")
+                .map(turtle -> new OntologyParser()
+                        .parse(
+                                new Iri("urn:shapes:" + turtle.contains("Air")),
+                                RdfFormat.TURTLE,
+                                (PREFIXES + turtle).getBytes(StandardCharsets.UTF_8)))
+                .toList());
+
+        assertThat(check.warnings()).isEmpty();
+        assertThat(violations(check, ":acme a :Sea ; :port :kiel ; :zone :us ."))
+                .isEmpty();
+        assertThat(violations(check, ":acme a :Sea .")).containsExactly(":acme has no :port (sh:minCount 1)");
+        assertThat(violations(check, ":acme a :Air ; :zone :us .")).hasSize(1);
+    }
+
+    @Test
+    void mistypedShapeGetsAWarning() {
+        String carrier = ":Carrier rdfs:subClassOf :Service . ";
+
+        assertThat(check(carrier + PRICED.replace(":Carrier", ":Carier")).warnings())
+                .anyMatch(warning -> warning.contains("did you mean"));
+        assertThat(check(carrier + "[] sh:targetclass :Carrier .").warnings())
+                .anyMatch(warning -> warning.contains("no target"));
+        assertThat(check("PREFIX sh: <https://www.w3.org/ns/shacl#> " + PRICED).warnings())
+                .anyMatch(warning -> warning.contains("with http"));
+        assertThat(check(carrier + PRICED).warnings()).isEmpty();
     }
 
     @Test
