@@ -45,6 +45,9 @@ final class ShapeCompiler {
     /** These would refuse more if a shape below them accepted more. */
     private static final Set<String> NEGATIONS = words("not xone qualifiedValueShape");
 
+    /** Jena accepts these in a node shape, and then fails on every description. */
+    private static final Set<String> NEED_PATH = words("minCount maxCount uniqueLang qualifiedValueShape");
+
     private static final Set<String> PATHS =
             words("path inversePath alternativePath zeroOrMorePath oneOrMorePath zeroOrOnePath");
     private static final Set<String> PAIRS = words("equals disjoint lessThan lessThanOrEquals");
@@ -150,7 +153,10 @@ final class ShapeCompiler {
     private boolean take(Triple triple, Node named) {
         String name = nameOf(triple);
         boolean isAll = true;
-        if (SHAPE_LINKS.contains(name)) {
+        if (NEED_PATH.contains(name)
+                && stated.objects(triple.getSubject(), sh("path")).stream().allMatch(ShapeCompiler::isFunction)) {
+            return skip(named, name, "its shape has no sh:path");
+        } else if (SHAPE_LINKS.contains(name)) {
             Node object = triple.getObject();
             for (Node inner : SHAPE_LISTS.contains(name) ? stated.members(object) : List.of(object)) {
                 if (enclosing.contains(inner) || enclosing.size() >= NESTING_MAX) {
@@ -172,8 +178,7 @@ final class ShapeCompiler {
             } catch (RuntimeException e) {
                 return skip(named, name, "of this error: " + e.getMessage());
             }
-        } else if (name.equals("path")
-                && FUNCTION.matcher(triple.getObject().toString()).matches()) {
+        } else if (name.equals("path") && isFunction(triple.getObject())) {
             return skip(named, name, "it names a function");
         } else if (ANNOTATIONS.contains(name)) {
             return true;
@@ -183,6 +188,10 @@ final class ShapeCompiler {
         runnable.add(triple);
         copyStructure(triple.getObject(), name.equals("path") || PAIRS.contains(name));
         return isAll;
+    }
+
+    private static boolean isFunction(Node term) {
+        return FUNCTION.matcher(term.toString()).matches();
     }
 
     private boolean skip(Node shape, String parameter, String reason) {
@@ -203,8 +212,7 @@ final class ShapeCompiler {
                         .filterKeep(part -> nameOf(part).isEmpty()
                                 || (PATHS.contains(nameOf(part))
                                         && !nameOf(part).equals("path")))
-                        .filterDrop(part ->
-                                FUNCTION.matcher(part.getObject().toString()).matches())
+                        .filterDrop(part -> isFunction(part.getObject()))
                         .forEach(part -> {
                             runnable.add(part);
                             pending.add(part.getObject());

@@ -179,6 +179,11 @@ class ShapeCheckTest {
             :Priced sh:js [ sh:jsFunctionName "f" ] .                                      | sh:js that never runs
             :Priced sh:not [ sh:sparql [ sh:select "SELECT $this {}" ] ] .                 | sh:not that never runs
             :Priced sh:mincount 1 .                                                        | sh:mincount that never runs
+            :Priced sh:minCount 1 .                                                        | has no sh:path
+            :Priced sh:or ( [ sh:maxCount 0 ] ) .                                          | has no sh:path
+            :Priced sh:uniqueLang true .                                                   | has no sh:path
+            :Priced sh:qualifiedValueShape [ sh:class :Zone ] ; sh:qualifiedMinCount 1 .   | has no sh:path
+            :Priced sh:node [ sh:path <java:a.B> ; sh:minCount 1 ] .                       | names a function
             :Priced sh:not :Priced .                                                       | recursive
             :Priced sh:node :Other . :Other sh:or ( :Priced ) .                            | recursive
             :Priced sh:pattern "(" .                                                       | invalid regular expression
