@@ -75,7 +75,7 @@ public record OntologyImpact(boolean breaking, List<Change> changes, int omitted
         public static final String REGISTRATION_DENIED = "registration-denied";
 
         /**
-         * A registered description violates a shape. Breaking unless it already did so in the same way.
+         * A registered description violates a shape. Breaking unless it already had as many violations.
          *
          * @since 0.10.0
          */

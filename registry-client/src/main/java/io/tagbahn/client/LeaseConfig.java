@@ -12,7 +12,8 @@ import java.time.Duration;
  *     fraction of the heartbeat interval, so that clients do not all return at once; 0 to 1, default 0.8
  * @param closeTimeout how long closing waits for the registry to confirm deregistration; 0 to 10 min, default 2 s
  * @param registrationsMax maximum number of active registrations per client; 1 to 100,000, default 10,000
- * @param tagsPerCallMax tags per call; longer lists are sent in several calls; 1 to 1,000,000, default 10,000
+ * @param tagsPerCallMax tags per call; longer lists are sent in several calls; 1 to 1,000,000, default 11,000,
+ *     which has room for the largest description
  * @param standby whether a superseded registration waits, and registers again once its id is free, instead of ending.
  *     Set it if several processes serve one address; default false
  */
@@ -34,7 +35,7 @@ public record LeaseConfig(
 
     /** Returns the defaults, which are listed with the record's components. */
     public static LeaseConfig defaults() {
-        return new LeaseConfig(Duration.ofSeconds(30), 0.8, Duration.ofSeconds(2), 10_000, 10_000, false);
+        return new LeaseConfig(Duration.ofSeconds(30), 0.8, Duration.ofSeconds(2), 10_000, 11_000, false);
     }
 
     public LeaseConfig withDuration(Duration newDuration) {

@@ -25,6 +25,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -112,6 +114,34 @@ final class DescriptionShapesTest {
             long refusedAtNanos = System.nanoTime();
             await().until(() -> registration.lease().view().renewedAtNanos() - refusedAtNanos > 500_000_000);
             assertThat(registration.state()).isEqualTo(RegistrationState.REGISTERED);
+        }
+    }
+
+    @org.junit.jupiter.api.Tag("extended")
+    @Test
+    void refusedDescriptionAtTheSizeLimitLeavesNoPartBehind() {
+        String zones = IntStream.range(1, Description.STATEMENTS_MAX)
+                .mapToObj(Integer::toString)
+                .collect(Collectors.joining(", "));
+        List<Tag> tags = read("PREFIX : <https://freight.example/ns#> :big a :carrier ; :zone " + zones + " .")
+                .tags();
+        Instance big = SWIFT.withId(new InstanceId("big"));
+
+        assertThatThrownBy(() -> registry.register(big, tags)).hasMessageContaining("sh:in");
+        assertThat(registry.inventory().find(List.of(big.id())).size()).isZero();
+    }
+
+    @Test
+    void newDescriptionIsCheckedAlthoughItTakesSeveralCalls() {
+        Carriers.Mistake mistake = Carriers.mistakes().getFirst();
+        RegistryClientConfig config = TestClients.patient(node);
+        try (RegistryClient client =
+                RegistryClient.connect(config.withLease(config.lease().withTagsPerCallMax(3)))) {
+            assertRefused(
+                    mistake,
+                    () -> client.register(
+                            SWIFT.withId(new InstanceId("split")),
+                            read(mistake.description()).tags()));
         }
     }
 

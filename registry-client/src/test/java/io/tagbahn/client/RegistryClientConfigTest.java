@@ -35,7 +35,7 @@ class RegistryClientConfigTest {
                                 Duration.ofSeconds(30),
                                 0.2,
                                 10),
-                        new LeaseConfig(Duration.ofSeconds(30), 0.8, Duration.ofSeconds(2), 10_000, 10_000, false),
+                        new LeaseConfig(Duration.ofSeconds(30), 0.8, Duration.ofSeconds(2), 10_000, 11_000, false),
                         new ConnectionConfig(
                                 Duration.ofSeconds(1),
                                 Duration.ofMillis(50),

@@ -88,8 +88,8 @@ public final class RegisterCommand implements Callable<Integer> {
     private static final Duration LEASE_MIN = Duration.ofSeconds(1);
     private static final Duration LEASE_MAX = Duration.ofDays(24);
 
-    /** Tags per request. Long tags reach {@link #PART_CHARS_MAX} first. */
-    private static final int PART_TAGS_MAX = 10_000;
+    /** Tags per request, with room for the largest description. Long tags reach {@link #PART_CHARS_MAX} first. */
+    private static final int PART_TAGS_MAX = 11_000;
 
     /** A frame holds 16384000 bytes, and a char takes at most three in UTF-8. */
     private static final int PART_CHARS_MAX = 4_000_000;

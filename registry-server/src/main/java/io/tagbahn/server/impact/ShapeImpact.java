@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reports the registered descriptions that violate a shape after a change. One that had the same violations before is listed, but is no
+ * Reports the registered descriptions that violate a shape after a change. One that had as many violations before is listed, but is no
  * harm, so that one forced upload does not block all later ones.
  */
 final class ShapeImpact {
@@ -57,7 +57,9 @@ final class ShapeImpact {
         }
         Verdict verdict = judge(after, tags);
         if (!verdict.violations().isEmpty()) {
-            boolean isNew = !judge(before, tags).violations().containsAll(verdict.violations());
+            // The text of a violation also changes with a prefix, a message or a relaxed limit.
+            boolean isNew = verdict.violations().size()
+                    > judge(before, tags).violations().size();
             Change change = change(instance, verdict, isNew);
             findings.add(change);
             if (isNew) {

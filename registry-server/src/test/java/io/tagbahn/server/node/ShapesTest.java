@@ -146,6 +146,41 @@ final class ShapesTest {
     }
 
     @Test
+    void runningDescriptionMayReturnInSeveralCalls() {
+        String description = TWO_PRICES.replace(":acme", ":split");
+        List<String> tags = tags(description);
+        RegisterQuery first = query("split", description).setServiceTags(tags.subList(0, 2));
+        RegisterQuery rest = query("split", description)
+                .setServiceTags(tags.subList(2, tags.size()))
+                .setMode(RegisterMode.ADD);
+        rest.setGeneration(thrift.advertise(first.setNewProcess(false)).getGeneration());
+
+        assertThatThrownBy(() -> thrift.advertise(rest)).hasMessageContaining("sh:maxCount 1");
+        thrift.advertise(rest.setNewProcess(false));
+
+        assertThat(web.get("/v1/instances/split").json().get("tags")).hasSameSizeAs(tags);
+    }
+
+    @Test
+    void onlyAFurtherViolationIsHarm() {
+        thrift.advertise(
+                query("dear", ":dear a :Courier ; :price 595.0 ; :maxKg 1500 .").setRestored(true));
+
+        assertThat(isBreaking(SHAPES.replace("in euros", "in EUR"))).isFalse();
+        assertThat(isBreaking(SHAPES.replace("maxInclusive 99", "maxInclusive 199")))
+                .isFalse();
+        assertThat(isBreaking(SHAPES.replace("2000", "1000"))).isTrue();
+    }
+
+    private static boolean isBreaking(String shapes) {
+        return upload(web, "urn:shapes?dryRun", shapes)
+                .json()
+                .get("impact")
+                .get("breaking")
+                .asBoolean();
+    }
+
+    @Test
     @Tag("extended")
     void runningDescriptionOutlivesAForcedUploadAndARestartOfAllNodes(@TempDir Path folder) {
         String shapes = SHAPES + ":Offer sh:sparql [ sh:select 'SELECT $this {}' ] .";

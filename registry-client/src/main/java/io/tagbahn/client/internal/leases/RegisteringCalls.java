@@ -67,9 +67,10 @@ record RegisteringCalls(RegistryCalls calls, RegistryClientConfig config, Timing
             return part;
         }
         int tagsSoFar = tagsBefore + parts.get(index).size();
-        return part.thenCompose(
-                grant -> register(data, Registrant.SAME_PROCESS, parts, index + 1, tagsSoFar, deadlineNanos)
-                        .thenApply(last -> withWarnings(grant, last)));
+        // Later parts must neither reset the health verdict nor pass new facts off as accepted ones.
+        Registrant later = registrant == Registrant.NEW_PROCESS ? Registrant.UNKNOWN : registrant;
+        return part.thenCompose(grant -> register(data, later, parts, index + 1, tagsSoFar, deadlineNanos)
+                .thenApply(last -> withWarnings(grant, last)));
     }
 
     CompletionStage<Void> deregister(LeaseRef lease, Duration timeout) {

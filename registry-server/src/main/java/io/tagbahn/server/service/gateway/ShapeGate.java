@@ -27,6 +27,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -193,12 +194,20 @@ public final class ShapeGate implements AutoCloseable {
             boolean mayHaveBeenLost = registrant == Registrant.SAME_PROCESS
                     || (registrant == Registrant.UNKNOWN
                             && guard.data().cluster().mayLackLeases());
-            CompletionStage<Boolean> isRecovery =
-                    mayHaveBeenLost ? stored().thenApply(Optional::isEmpty) : CompletableFuture.completedFuture(false);
+            CompletionStage<Boolean> isRecovery = mayHaveBeenLost
+                    ? stored().thenApply(record -> record.map(this::continues).orElse(true))
+                    : CompletableFuture.completedFuture(false);
             List<String> owned =
                     tags.stream().filter(ShapeGate::isOwned).map(Tag::spelling).toList();
             return isRecovery.thenCompose(recovers ->
                     recovers ? CompletableFuture.completedFuture(true) : hasReplica(owned, ScanCursor.START));
+        }
+
+        /** If a process sends its tags again in several calls, the first one has already replaced its whole description. */
+        private boolean continues(Change.RecordCopy stored) {
+            return registrant == Registrant.SAME_PROCESS
+                    && request.mode() == RegisterMode.ADD
+                    && request.generation().equals(OptionalLong.of(stored.generation()));
         }
 
         private CompletionStage<Boolean> hasReplica(List<String> owned, ScanCursor from) {
