@@ -57,7 +57,7 @@ final class GeneratedClientTest {
                 .host("10.0.0.5")
                 .port(8080)
                 .leaseMillis(600_000L);
-        LeaseGrant grant = instances.registerNew(cards, null, "*");
+        LeaseGrant grant = instances.registerNew(cards, null, "*", null);
         String id = grant.getInstanceId();
         long generation = grant.getGeneration();
         assertThat(generation).isGreaterThan(Integer.MAX_VALUE);
