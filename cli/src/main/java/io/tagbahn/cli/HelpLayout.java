@@ -24,7 +24,7 @@ final class HelpLayout {
     private static final int WIDTH = 100;
     private static final int OPTION_COLUMN_MAX = 26;
 
-    private static final int COMMAND_COLUMN = 14;
+    private static final int COMMAND_COLUMN = 16;
 
     /** The top-level commands by task. A command that is not listed here appears under "Other commands". */
     private static final List<Map.Entry<String, List<String>>> COMMAND_GROUPS = List.of(
