@@ -132,8 +132,9 @@ class SelectionsTest {
                     if (balancer.choose("certified").getHost().equals("cheap.example")) {
                         return true;
                     }
-                    expiry.set(Instant.now().plusSeconds(3));
-                    certify(registry, "cheap", 1, expiry.get());
+                    Instant until = Instant.now().plusSeconds(3);
+                    expiry.set(until);
+                    certify(registry, "cheap", 1, until);
                     return false;
                 });
 

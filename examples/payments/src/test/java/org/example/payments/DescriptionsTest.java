@@ -38,6 +38,6 @@ class DescriptionsTest {
         Description inCents = Description.read("acme.ttl", turtle.getBytes(UTF_8));
 
         InvalidArgument refusal = assertThrows(InvalidArgument.class, () -> inCents.check(ontologies));
-        assertTrue(refusal.getMessage().contains("not in cents"), refusal.getMessage());
+        assertTrue(refusal.reason().contains("not in cents"), refusal.reason());
     }
 }
