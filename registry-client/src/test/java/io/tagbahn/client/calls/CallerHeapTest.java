@@ -53,7 +53,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @SuppressWarnings("NullAway.Init") // start() sets the fields
 final class CallerHeapTest {
 
-    private static final int HEAP_MIB = Integer.getInteger("caller.heap", 128);
     private static final int NODES = Integer.getInteger("caller.nodes", 1);
     private static final String REMEDY = "-Xmx";
 
@@ -122,6 +121,7 @@ final class CallerHeapTest {
     private final List<Process> processes = new ArrayList<>();
     private final List<LeaseRef> others = new ArrayList<>();
     private int tags;
+    private int heapMib = Integer.getInteger("caller.heap", 128);
     private String collector = System.getProperty("caller.gc", "G1");
     private Map<String, String> metadata = Map.of();
     private RegistryCluster cluster;
@@ -155,8 +155,10 @@ final class CallerHeapTest {
         fillRestartAndShrink(Fill.LONG_TAGS, 1);
     }
 
+    /** In the smaller heap, little room is left for following the thousands of providers that leave at once. */
     @Test
     void callerOutlivesDescriptionsThatItsQueryReads() throws IOException {
+        heapMib /= 2;
         fillRestartAndShrink(Fill.DESCRIPTIONS, 1);
     }
 
@@ -255,7 +257,7 @@ final class CallerHeapTest {
         await().until(() -> checkout.ask("current").equals("false"));
         // While the caller tries again, it also holds some pages.
         int free = await().until(() -> checkout.count("free"), percent -> percent >= 25);
-        System.out.printf("%s, %d copies in %d MiB: %d tags each, %d %% free%n", fill, copies, HEAP_MIB, fitted, free);
+        System.out.printf("%s, %d copies in %d MiB: %d tags each, %d %% free%n", fill, copies, heapMib, fitted, free);
         List<String> warnings = checkout.warnings();
         assertThat(launch(copies).read()).contains(REMEDY);
 
@@ -295,7 +297,7 @@ final class CallerHeapTest {
         int fitted = 0;
         while (checkout.warnings().isEmpty()) {
             fitted = tags;
-            add(fill, fill.batch * HEAP_MIB / 128);
+            add(fill, fill.batch * heapMib / 128);
             await().pollInterval(Duration.ofMillis(20))
                     .until(() -> !checkout.warnings().isEmpty()
                             || (checkout.count("tags") >= tags
@@ -351,7 +353,7 @@ final class CallerHeapTest {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("caller.java", System.getProperty("java.home")), "bin", "java")
                         .toString(),
-                "-Xmx" + HEAP_MIB + "m",
+                "-Xmx" + heapMib + "m",
                 "-XX:+Use" + collector + "GC",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:TieredStopAtLevel=1"));

@@ -55,6 +55,7 @@ final class DeployOrder {
     private final ReadBarrier barrier;
     private final Runnable listener;
     private final Set<Departure> pending = new HashSet<>();
+    private CompletableFuture<Void> lastBarrier = CompletableFuture.completedFuture(null);
 
     /** @param listener called on any thread if a departure may have ended */
     DeployOrder(PollingContext polling, ReadBarrier barrier, Runnable listener) {
@@ -92,9 +93,13 @@ final class DeployOrder {
         renewBarriers();
     }
 
+    /** Listens to each barrier once. A callback for each departure and renewal would fill the heap when many providers leave. */
     private CompletableFuture<Void> nextBarrier() {
         CompletableFuture<Void> next = barrier.next();
-        var _ = next.thenRun(listener);
+        if (!next.equals(lastBarrier)) {
+            lastBarrier = next;
+            var _ = next.thenRun(listener);
+        }
         return next;
     }
 
