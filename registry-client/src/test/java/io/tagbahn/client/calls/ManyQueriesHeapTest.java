@@ -36,12 +36,15 @@ final class ManyQueriesHeapTest {
 
     private static final String PREFIX = "PREFIX : <https://shop.example/ns#>\n";
     private static final int PROVIDERS = 10_000;
-    private static final int QUERIES = 100;
+
+    /** The rows of 40 queries would already fill the heap. */
+    private static final int QUERIES = Integer.getInteger("caller.queries", 100);
+
     private static final int CALLS = 6;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Test
-    void callerIn256MibAnswers100QueriesAmong10000Providers(@TempDir Path folder) throws IOException {
+    void callerIn256MibAnswersManyQueriesAmong10000Providers(@TempDir Path folder) throws IOException {
         try (RegistryCluster cluster = RegistryCluster.start(folder, 1);
                 RegistryClient registry = TestClients.connect(cluster.addresses())) {
             IntStream.rangeClosed(1, PROVIDERS).parallel().forEach(port -> register(registry, port));
@@ -49,6 +52,7 @@ final class ManyQueriesHeapTest {
                             Path.of(System.getProperty("java.home"), "bin", "java")
                                     .toString(),
                             "-Xmx256m",
+                            "-Dcaller.queries=" + QUERIES,
                             "-XX:+ExitOnOutOfMemoryError",
                             // Otherwise the collector would hide rows that exceed their limit.
                             "-XX:SoftRefLRUPolicyMSPerMB=1000000",
