@@ -356,13 +356,13 @@ class LeaseKeeperTest {
 
     @Test
     void longListOfTagsIsSentInPartsOfOneGeneration() {
-        List<Tag> tags = IntStream.range(0, 30_001)
+        List<Tag> tags = IntStream.range(0, 33_001)
                 .<Tag>mapToObj(i -> Tag.parse("urn:t:" + i))
                 .toList();
         Registration registration = Registration.keep(client.keeper, BOOKS, tags, events);
         client.timer.run(Duration.ofMillis(20));
         assertThat(client.registry.history).hasSize(4);
-        assertThat(client.registry.tags(BOOKS.id())).hasSize(30_001);
+        assertThat(client.registry.tags(BOOKS.id())).hasSize(33_001);
         assertThat(client.registry.generation(BOOKS.id()))
                 .isEqualTo(registration.grant().orElseThrow().generation());
     }
