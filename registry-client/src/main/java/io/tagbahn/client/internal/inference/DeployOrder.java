@@ -94,9 +94,10 @@ final class DeployOrder {
     }
 
     /** Listens to each barrier once. A callback for each departure and renewal would fill the heap when many providers leave. */
+    @SuppressWarnings("ReferenceEquality") // compares identities
     private CompletableFuture<Void> nextBarrier() {
         CompletableFuture<Void> next = barrier.next();
-        if (!next.equals(lastBarrier)) {
+        if (next != lastBarrier) {
             lastBarrier = next;
             var _ = next.thenRun(listener);
         }
