@@ -7,6 +7,7 @@ import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { after, before, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { visit } from './navigation.mjs';
 import { TestingNode, freePort, tagbahn } from './testing-node.mjs';
 
 const require = createRequire(resolve(process.env.CONSOLE_TOOLS ?? '.') + '/');
@@ -87,7 +88,7 @@ for (const colorScheme of ['light', 'dark']) {
     const views = await page.locator('#views a').evaluateAll(links => links.map(each => each.dataset.view));
     assert.ok(views.includes('cluster') && !views.includes('planner'));
     for (const [address, text] of [...views.map(view => [view, '']), ...DETAIL_PAGES]) {
-      await page.goto(node.url + '#/' + address);
+      await visit(page, node.url + '#/' + address);
       await page.locator(`#view[data-view=${address.split('?')[0]}]`).waitFor();
       await page.getByText(text || /./).first().waitFor({ state: 'attached' });
       await check(address);
@@ -103,7 +104,7 @@ test('a team is offered actions on its own instances only', async () => {
   const page = await open();
   await signIn(page, token);
 
-  await page.goto(node.url + '#/instances');
+  await visit(page, node.url + '#/instances');
   await page.getByRole('button', { name: 'Drain wallet-1' }).waitFor();
   await page.getByRole('button', { name: 'Register…' }).waitFor({ state: 'hidden' });
   assert.deepEqual(await page.locator('.actions button').evaluateAll(all => all.map(each => each.ariaLabel)), ['Drain wallet-1', 'Deregister wallet-1']);
@@ -112,7 +113,7 @@ test('a team is offered actions on its own instances only', async () => {
   await page.getByRole('dialog').getByText('Generation').waitFor();
   assert.equal(await page.getByRole('dialog').getByText('Status override').isVisible(), false);
 
-  await page.goto(node.url + '#/ontologies');
+  await visit(page, node.url + '#/ontologies');
   await page.getByRole('button', { name: 'https://shop.example/ns', exact: true }).waitFor();
   assert.deepEqual(await page.getByRole('button', { name: /Remove|Upload/ }).count(), 0);
   await page.close();

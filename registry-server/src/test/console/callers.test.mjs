@@ -8,6 +8,7 @@ import { join, resolve } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { visit } from './navigation.mjs';
 import { TestingNode, tagbahn } from './testing-node.mjs';
 
 const require = createRequire(resolve(process.env.CONSOLE_TOOLS ?? '.') + '/');
@@ -79,21 +80,21 @@ async function isAccessible(name) {
 }
 
 test('the page of a service lists those who ask for it by name or by concept', async () => {
-  await page.goto(node.url + '#/services?service=cards');
+  await visit(page, node.url + '#/services?service=cards');
   await shows(`${CALLERS}:not(:has(small))`, [MARKUP, 'checkout']);
   await isAccessible('called-by');
 });
 
 test('the page of a concept lists its callers, and marks a person\'s lookup', async () => {
   await succeed('GET', 'query?all=shipping', undefined, { 'tagbahn-caller': 'ana', 'tagbahn-caller-kind': 'person' });
-  await page.goto(node.url + '#/concepts?concept=shipping');
+  await visit(page, node.url + '#/concepts?concept=shipping');
   await shows(`${CALLERS}:not(:has(small))`, ['checkout']);
   await page.locator(CALLERS, { hasText: 'ana (a person)' }).first().waitFor();
   await isAccessible('concept-callers');
 });
 
 test('a small namespace is mapped whole, with its cycle and without people', async () => {
-  await page.goto(node.url + '#/dependencies');
+  await visit(page, node.url + '#/dependencies');
   await shows(BOXES, [MARKUP, 'storefront', 'checkout', 'cards', 'wallet', 'parcels']);
   assert.equal(await page.locator('svg.graph .line-axiom').count(), 8);
   await shows(QUERIES, ['payment', 'shipping']);
@@ -117,12 +118,12 @@ test('a time range hides the callers that have not asked within it', async () =>
 });
 
 test('a dialog names the callers that would be left with nothing, and stops for one that came later', async () => {
-  await page.goto(node.url + '#/services?service=cards');
+  await visit(page, node.url + '#/services?service=cards');
   await page.getByRole('button', { name: /^Deregister.*cards-1/ }).click();
   await shows('dialog .problems li', [MARKUP + ' asks for cards']);
   await click('Cancel');
 
-  await page.goto(node.url + '#/services?service=parcels');
+  await visit(page, node.url + '#/services?service=parcels');
   await page.getByRole('button', { name: /^Drain.*parcels-1/ }).click();
   await shows('dialog .problems li', ['checkout asks for shipping']);
   await isAccessible('warning');
@@ -137,11 +138,11 @@ test('a dialog names the callers that would be left with nothing, and stops for 
 });
 
 test('a drained service is given as the cause on the first page, on the page of its concept and on the map', async () => {
-  await page.goto(node.url + '#/services');
+  await visit(page, node.url + '#/services');
   await page.getByText('0 of 1 instance can take calls, 1 draining.').waitFor();
-  await page.goto(node.url + '#/concepts?concept=shipping');
+  await visit(page, node.url + '#/concepts?concept=shipping');
   await page.getByRole('list', { name: 'Why no instance is available' }).getByText("'parcels-1' is draining").waitFor();
-  await page.goto(node.url + '#/dependencies');
+  await visit(page, node.url + '#/dependencies');
   await page.locator('svg.graph .line-unmet').nth(1).waitFor({ state: 'attached' });
   await shows('svg.graph .health-down text', ['parcels 0/1']);
   await isAccessible('map-drained');
@@ -157,7 +158,7 @@ test('the first page tells a service with a fallback from one whose callers find
   while ((await succeed('GET', 'callers?unmet=true&ns=preview')).total === 0) {
     await Promise.all([ask(MARKUP, 'cards', 'preview'), ask(MARKUP, 'invoices', 'preview'), sleep(200)]);
   }
-  await page.goto(node.url + '#/services');
+  await visit(page, node.url + '#/services');
   await shows('.problems li:has(a[href*="ns=preview"])', [
     'cards is down in preview. 0 of 1 instance can take calls, 1 with weight 0. Its callers use the fallback namespace default.',
     'invoices is down in preview. 0 of 1 instance can take calls, 1 with weight 0.',
@@ -169,7 +170,7 @@ test('the first page tells a service with a fallback from one whose callers find
 });
 
 test('the page of a concept does not count an instance with weight 0 as available', async () => {
-  await page.goto(node.url + '#/concepts?concept=invoice-payment&ns=preview');
+  await visit(page, node.url + '#/concepts?concept=invoice-payment&ns=preview');
   await shows('.pane-main h3', ['0 available instances, 1 with weight 0']);
   await page.getByRole('list', { name: 'Why no instance is available' }).getByText('weight 0').waitFor();
   await isAccessible('concept-weight');
@@ -177,14 +178,14 @@ test('the page of a concept does not count an instance with weight 0 as availabl
 
 test('a row says that its weight is an override, even if that is the default weight', async () => {
   await succeed('PUT', 'instances/cards-1/weight?ns=preview', { weight: 100 });
-  await page.goto(node.url + '#/instances?ns=preview');
+  await visit(page, node.url + '#/instances?ns=preview');
   await shows('table[aria-label=Instances] td:nth-child(4) small span', ['operator override', 'operator override: ' + MARKUP]);
   await isAccessible('weight-override');
 });
 
 test('the first page lists the overrides of a service that has no instances', async () => {
   await succeed('DELETE', 'instances/invoices-1?ns=preview');
-  await page.goto(node.url + '#/services?ns=preview');
+  await visit(page, node.url + '#/services?ns=preview');
   await shows('table[aria-label=Overrides] td:nth-child(-n+2)', ['invoices-1', 'invoices']);
   await isAccessible('departed');
   await click('Clear the override of invoices-1');
@@ -201,7 +202,7 @@ test('the page of a concept shows what a caller finds with its own rules', async
   const { code } = await tagbahn('discover', '--registry', node.rpc, '--concept', 'fast-payment', '--reasoner', rules, '--with-tags');
   assert.equal(code, 0);
 
-  await page.goto(node.url + '#/concepts?concept=fast-payment');
+  await visit(page, node.url + '#/concepts?concept=fast-payment');
   await shows('table[aria-label=Callers] td:nth-child(2):has(small)', ['fast-payment infers with Jena, and finds acme']);
   await shows('.pane-main h3', ['0 available instances without a reasoner']);
   await page.getByText('callers that infer with Jena find some').waitFor();
@@ -217,7 +218,7 @@ test('with 500 services, the map shows one service and its neighbours, and a sea
     await register(name, 'large');
     await Promise.all(['accounts', ...names.slice(Math.max(0, i - 2), i)].map(callee => ask(name, callee, 'large')));
   }
-  await page.goto(node.url + '#/dependencies?ns=large');
+  await visit(page, node.url + '#/dependencies?ns=large');
   await page.getByRole('heading', { name: 'accounts: called by 500, calls 0' }).waitFor();
   assert.equal(await page.locator(BOXES).count(), 13);
   await isAccessible('large-map');

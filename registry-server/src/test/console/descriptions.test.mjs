@@ -8,6 +8,7 @@ import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { visit } from './navigation.mjs';
 import { TestingNode, freePort, startTagbahn } from './testing-node.mjs';
 
 const require = createRequire(resolve(process.env.CONSOLE_TOOLS ?? '.') + '/');
@@ -58,7 +59,7 @@ afterEach(async () => {
 });
 
 test('the list of tags shows each description once, as Turtle', async () => {
-  await page.goto(node.url + '#/query');
+  await visit(page, node.url + '#/query');
   await page.locator(TAGS).waitFor();
   assert.deepEqual(await texts(`${TAGS} summary`), ['Description of acme-pay', 'Description of globex-pay']);
   assert.match(await page.locator(`${TAGS} pre`, { hasText: ':acme-pay a :card-payment' }).textContent(), /@prefix : <https:\/\/shop.example\/ns#>.*\[\s+:currency :EUR ;\s+:fee 0.25\s+\]/s);
@@ -69,7 +70,7 @@ test('the list of tags shows each description once, as Turtle', async () => {
 });
 
 test('a matching statement shows its number as it was written', async () => {
-  await page.goto(`${node.url}#/query?all=${encodeURIComponent('* <https://shop.example/ns#settlementDays> *')}`);
+  await visit(page, `${node.url}#/query?all=${encodeURIComponent('* <https://shop.example/ns#settlementDays> *')}`);
   await page.locator('table[aria-label=Matches]').waitFor();
   assert.deepEqual(await texts('table[aria-label=Matches] a'), ['acme-pay settlementDays 1', 'globex-pay settlementDays 5']);
 });
@@ -94,12 +95,12 @@ test('a query has one box and one row, however many values it has', { timeout: 3
     await ended;
   }
 
-  await page.goto(node.url + '#/dependencies');
+  await visit(page, node.url + '#/dependencies');
   await page.locator('svg.graph').waitFor();
   assert.deepEqual(await texts('svg.graph .term text'), ['cheapest.rq', 'within.rq']);
   assert.equal(await page.locator('svg.graph .line-axiom').count(), 6);
 
-  await page.goto(node.url + '#/services?service=acme');
+  await visit(page, node.url + '#/services?service=acme');
   const rows = page.locator('table[aria-label=Callers] tr', { hasText: 'infers with Jena' });
   await rows.first().getByText('Values', { exact: true }).click();
   assert.equal(await rows.count(), 2);
@@ -110,7 +111,7 @@ test('a search shows each matching version whole, and reads further descriptions
   for (let version = 0; version < 12; version++) {
     await register('initech' + version, `${PREFIX} <> a :payment ; :version ${version} ; :note "<img src=x>" .`);
   }
-  await page.goto(node.url + '#/query?search=version');
+  await visit(page, node.url + '#/query?search=version');
   await page.locator(TAGS).waitFor();
   assert.equal(await page.locator(`${TAGS} details`).count(), 12);
   const last = page.locator(`${TAGS} details`).last();
@@ -124,7 +125,7 @@ test('an upload lists the descriptions that its shapes would refuse, and a regis
   const button = name => page.getByRole('button', { name, exact: true });
   const dialog = text => page.locator('dialog[open]', { hasText: text }).waitFor();
   await register('hooli', inCents);
-  await page.goto(node.url + '#/ontologies');
+  await visit(page, node.url + '#/ontologies');
   await page.locator('#content').fill(await example('shapes.ttl'));
   await button('Upload…').click();
   await dialog(/This change is breaking.*hooli-pay.*not in cents/s);
@@ -133,7 +134,7 @@ test('an upload lists the descriptions that its shapes would refuse, and a regis
   await button('Upload anyway').click();
   await page.getByText('Upload result').waitFor();
 
-  await page.goto(node.url + '#/services');
+  await visit(page, node.url + '#/services');
   await button('Register…').click();
   const field = name => page.locator(`dialog[open] [name=${name}]`);
   for (const [name, value] of Object.entries({ service: 'hooli', host: '127.0.0.1', port: '9103', description: inCents.replace('25', '30') })) {

@@ -6,6 +6,7 @@ import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
+import { visit } from './navigation.mjs';
 import { TestingNode, freePort, tagbahn } from './testing-node.mjs';
 
 const { chromium } = createRequire(resolve(process.env.CONSOLE_TOOLS ?? '.') + '/')('playwright-core');
@@ -83,12 +84,12 @@ test('it opens on the services, failing ones first, and searches and sorts them'
   await picture('instances');
   await click('Instance');
   await shows('table[aria-label=Instances] td:first-child', ['search-1', 'search-2']);
-  await page.goto(node.url + '#/tags?q=ALLE&contains=true');
+  await visit(page, node.url + '#/tags?q=ALLE&contains=true');
   await shows('table[aria-label=Tags] a', ['wallet']);
 });
 
 test('a taxonomy is uploaded, and its tree is browsed with the keys', async () => {
-  await page.goto(node.url + '#/ontologies');
+  await visit(page, node.url + '#/ontologies');
   await page.getByLabel('File').setInputFiles({ name: 'shop.yaml', mimeType: 'text/plain', buffer: Buffer.from(TAXONOMY) });
   await page.waitForFunction(() => document.getElementById('iri').value === 'https://shop.example/ns');
   await click('Upload…');
@@ -110,12 +111,12 @@ test('a taxonomy is uploaded, and its tree is browsed with the keys', async () =
   assert.match(await page.evaluate(() => document.activeElement.textContent), /^card-payment/);
   await page.getByRole('link', { name: 'Why do these match?' }).click();
   await shows('.box > text', ['card-payment', 'Cards', 'adyen']);
-  await page.goto(node.url + '#/concepts?search=WALL');
+  await visit(page, node.url + '#/concepts?search=WALL');
   await shows('.tree-row .said', ['wallet-payment']);
 });
 
 test('a query is built with autocomplete, ranked and explained', async () => {
-  await page.goto(node.url + '#/query');
+  await visit(page, node.url + '#/query');
   await page.getByLabel('Value').fill('ALLET');
   await page.locator('datalist option[value=wallet-payment]').waitFor({ state: 'attached' });
   await page.getByLabel('Value').fill('payment');
@@ -132,12 +133,12 @@ test('a query is built with autocomplete, ranked and explained', async () => {
   await shows('dialog .line-axiom > text', ['is a', 'is a']);
   await picture('why');
 
-  await page.goto(node.url + '#/query?all=bank-transfer&zone=eu-1&substitutes=true');
+  await visit(page, node.url + '#/query?all=bank-transfer&zone=eu-1&substitutes=true');
   await shows('table[aria-label=Results] td:nth-child(2)', ['cards-1 substitute']);
 });
 
 test('a database is registered persistently, and deregistered', async () => {
-  await page.goto(node.url + '#/instances?service=orders-db');
+  await visit(page, node.url + '#/instances?service=orders-db');
   await click('Register…');
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Host').fill('http://db');
@@ -163,7 +164,7 @@ test('registering the id of a running instance needs a button of its own', async
   for (const id of ['ledger-1', '']) {
     const running = { id: id || undefined, service: 'ledger', host: 'ledger.example', port: 7000, tags: ['v2'], leaseMillis: 600_000 };
     const path = '/v1/instances/' + encodeURIComponent((await node.call('POST', '/v1/instances', running)).body.instanceId);
-    await page.goto(node.url + '#/instances?service=ledger');
+    await visit(page, node.url + '#/instances?service=ledger');
     await click('Register…');
     const dialog = page.getByRole('dialog');
     await dialog.getByLabel('Host').fill('Ledger.example');
@@ -183,7 +184,7 @@ test('registering the id of a running instance needs a button of its own', async
 test('the planner reads and writes the file of tagbahn plan, and gives the same stack', async () => {
   const upload = text => page.getByLabel('Open a topology file').setInputFiles({ name: 'topology.yaml', mimeType: 'text/plain', buffer: Buffer.from(text) });
   const download = async name => (await Promise.all([page.waitForEvent('download'), click('Download ' + name)]))[0].path();
-  await page.goto(node.url + '#/planner');
+  await visit(page, node.url + '#/planner');
   await upload('entry: shop\nservices:\n  shop: {image: shop, port: 0}\n');
   await page.getByText(/topology:3.*port/).waitFor();
   await upload(await readFile(new URL('../../../../examples/topology.yaml', import.meta.url)));

@@ -7,6 +7,7 @@ import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { after, afterEach, before, beforeEach, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { settled, visit } from './navigation.mjs';
 import { TestingNode, tagbahn } from './testing-node.mjs';
 
 const { chromium } = createRequire(resolve(process.env.CONSOLE_TOOLS ?? '.') + '/')('playwright-core');
@@ -27,7 +28,7 @@ const example = name => readFile(new URL(name, EXAMPLES), 'utf8');
 const term = name => `<${SHOP}#${name}>`;
 const number = (value, type) => `"${value}"^^<http://www.w3.org/2001/XMLSchema#${type}>`;
 const button = (name, within = page) => within.getByRole('button', { name, exact: true });
-const open = (view, params) => page.goto(`${node.url}#/${view}?${new URLSearchParams(params)}`);
+const open = (view, params) => visit(page, `${node.url}#/${view}?${new URLSearchParams(params)}`);
 const nextPoll = () => page.clock.fastForward(POLL_MILLIS);
 const notice = selector => page.locator(selector).first().evaluate(element => getComputedStyle(element, '::before').content);
 
@@ -219,6 +220,7 @@ test('a result follows a drain, whoever has made it', async () => {
   await button('Drain…').click();
   await button('Drain').click();
   await hasRows(RESULTS, 2);
+  await settled(page);
   await page.keyboard.press('Escape');
   await put('instances/cards-1/status', { status: 'up' });
   await nextPoll();

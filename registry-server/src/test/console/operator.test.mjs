@@ -7,6 +7,7 @@ import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { visit } from './navigation.mjs';
 import { TestingNode, freePort, tagbahn } from './testing-node.mjs';
 
 const { chromium } = createRequire(resolve(process.env.CONSOLE_TOOLS ?? '.') + '/')('playwright-core');
@@ -130,18 +131,18 @@ test('the failing instance is found with its reason, and another is drained in t
   await shows(ROWS, ['cards-1']);
   const links = await page.locator('a[href^="#/"]').evaluateAll(all => all.map(each => each.hash));
   assert.deepEqual(links.filter(hash => !hash.endsWith('ns=prod')), []);
-  await page.goto(node.url + '#/instances?status=out-of-service&ns=prod');
+  await visit(page, node.url + '#/instances?status=out-of-service&ns=prod');
   await page.getByText('No instances match the filter.').waitFor();
 });
 
 test('a service whose only instance has weight 0 is down', async () => {
   await succeeds(() => register('gifts-1', { service: 'gifts', weight: 0 }));
   const before = page.url();
-  await page.goto(node.url + '#/services?search=gifts&ns=prod');
+  await visit(page, node.url + '#/services?search=gifts&ns=prod');
   await shows('table[aria-label=Services] td:nth-child(2)', ['down 1 with weight 0']);
   await page.getByText('gifts is down in prod').waitFor();
   await succeeds(() => call('DELETE', '/v1/instances/gifts-1?ns=prod'));
-  await page.goto(before);
+  await visit(page, before);
 });
 
 test('the overrides of a departed instance are listed and cleared', async () => {
@@ -150,7 +151,7 @@ test('the overrides of a departed instance are listed and cleared', async () => 
   await succeeds(() => call('PUT', '/v1/instances/coupons-1/status?ns=prod', { status: 'draining' }));
   await succeeds(() => call('DELETE', '/v1/instances/coupons-1?ns=prod'));
   const before = page.url();
-  await page.goto(node.url + '#/services?service=coupons&ns=prod');
+  await visit(page, node.url + '#/services?service=coupons&ns=prod');
   await shows('table[aria-label=Overrides] td:nth-child(4)', [MARKUP]);
   await fitsAPhone('overrides');
 
@@ -158,14 +159,14 @@ test('the overrides of a departed instance are listed and cleared', async () => 
   await click('Clear override');
   await page.getByText('Overrides of departed instances').waitFor({ state: 'hidden' });
   assert.deepEqual((await call('GET', '/v1/overrides?ns=prod&service=coupons')).body.overrides, []);
-  await page.goto(before);
+  await visit(page, before);
 });
 
 test('a weight is set, listed and cleared, and reserved keys do not hide the metadata', async () => {
   const instance = { instanceId: 'r1', app: 'REFUNDS', hostName: 'r1.example', ipAddr: '10.0.0.7', vipAddress: 'refunds', dataCenterInfo: { name: 'MyOwn' } };
   await succeeds(() => call('POST', '/eureka/apps/REFUNDS', { instance: { ...instance, metadata: { version: '7' } } }));
   const before = page.url();
-  await page.goto(node.url + '#/services?service=refunds&ns=default');
+  await visit(page, node.url + '#/services?service=refunds&ns=default');
   await shows('tbody .chip:first-child', ['version=7']);
 
   await click('refunds/r1');
@@ -182,15 +183,15 @@ test('a weight is set, listed and cleared, and reserved keys do not hide the met
   await page.getByText('weight 0: gets no calls').waitFor({ state: 'detached' });
   assert.equal((await call('GET', '/v1/instances/refunds%2Fr1')).body.weight, 100);
   await succeeds(() => call('DELETE', '/eureka/apps/REFUNDS/r1'));
-  await page.goto(before);
+  await visit(page, before);
 });
 
 test('results from a fallback say so, and lead to their namespace', async () => {
-  await page.goto(node.url + '#/changes?ns=preview');
+  await visit(page, node.url + '#/changes?ns=preview');
   await page.getByText('Watching 0 entries').waitFor();
   const note = page.getByText('fallback namespace prod');
   for (const hash of ['services?service=cards', 'concepts?concept=payment', 'changes?what=concept&q=payment', 'query?all=card-payment']) {
-    await page.goto(`${node.url}#/${hash}&ns=preview`);
+    await visit(page, `${node.url}#/${hash}&ns=preview`);
     await page.locator(`main[data-view=${hash.split('?')[0]}]`).locator(note).waitFor();
   }
   await page.getByLabel('Find concepts').selectOption('any');
@@ -207,7 +208,7 @@ test('results from a fallback say so, and lead to their namespace', async () => 
   await click('Drain…', page.getByRole('dialog'));
   await page.goBack();
   await shows('dialog', []);
-  await page.goto(node.url + '#/services?ns=prud');
+  await visit(page, node.url + '#/services?ns=prud');
   await page.locator('main .trouble', { hasText: /prud.*prod/ }).waitFor();
 });
 
@@ -217,7 +218,7 @@ test('a lost service is named on the first page of any namespace, in the list, a
     await sleep(100);
   }
   const cause = `the lease of ${MARKUP} expired without a heartbeat`;
-  await page.goto(node.url + '#/services');
+  await visit(page, node.url + '#/services');
   await shows('.problems a', ['wallet is down in prod', 'cards is failing in prod']);
   await page.getByText(cause).waitFor();
   await fitsAPhone('problems');
@@ -226,12 +227,12 @@ test('a lost service is named on the first page of any namespace, in the list, a
   await page.locator('p.problems', { hasText: cause }).waitFor();
   await follow('Services');
   await shows('table[aria-label=Services] td:nth-child(-n+3)', ['wallet', 'down lost', 'wallet-payment', 'cards', 'failing', 'card-payment']);
-  await page.goto(node.url + '#/concepts?concept=payment&ns=prod');
+  await visit(page, node.url + '#/concepts?concept=payment&ns=prod');
   await page.getByRole('list', { name: 'Lost services' }).getByText(cause).waitFor();
 });
 
 test('an empty namespace points to those that have services', async () => {
-  await page.goto(node.url + '#/services?ns=preview');
+  await visit(page, node.url + '#/services?ns=preview');
   await page.getByText('No services are registered in this namespace.').waitFor();
   await shows('.problems a.chip', ['default', 'prod']);
 });
@@ -239,7 +240,7 @@ test('an empty namespace points to those that have services', async () => {
 test('a namespace that cannot be read is named, and hides no other problem', async () => {
   const summary = url => url.pathname === '/v1/summary' && url.searchParams.get('ns') === 'default';
   await page.route(summary, route => route.fulfill({ status: 503, contentType: 'application/problem+json', body: '{"type":"not-ready","detail":"busy"}' }));
-  await page.goto(node.url + '#/services');
+  await visit(page, node.url + '#/services');
   await page.locator('.problems li', { hasText: 'default could not be checked: busy' }).waitFor();
   await page.getByRole('link', { name: 'cards is failing in prod' }).waitFor();
   assert.equal(await page.getByText('This namespace is empty').count(), 0);
@@ -261,7 +262,7 @@ test('a token with limits opens the changes on a watch that it may use', async (
 });
 
 test('a team gets a token for its own service, which opens its namespace and can be revoked', async () => {
-  await page.goto(node.url + '#/services?ns=prod');
+  await visit(page, node.url + '#/services?ns=prod');
   await page.setViewportSize(PHONE);
   await click('Menu');
   await fitsAPhone('menu');

@@ -13,6 +13,7 @@ import { after, before, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { settled, visit } from './navigation.mjs';
 import { TestingNode, freePort } from './testing-node.mjs';
 
 const { chromium } = createRequire(resolve(process.env.CONSOLE_TOOLS ?? '.') + '/')('playwright-core');
@@ -242,22 +243,23 @@ test('the console works after one login', async () => {
   if (process.env.CONSOLE_PICTURES) {
     await page.screenshot({ path: join(process.env.CONSOLE_PICTURES, 'console-proxy.png') });
   }
+  await settled(page);
   await page.keyboard.press('Escape');
 
   const iri = 'https://shop.example/ns';
-  await page.goto(base + '#/ontologies');
+  await visit(page, base + '#/ontologies');
   await page.getByLabel('IRI', { exact: true }).fill(iri);
   await page.getByLabel('Or paste the document').fill(`<${iri}#Card> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <${iri}#Payment> .`);
   await page.getByRole('button', { name: 'Upload…' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Upload' }).click();
   await page.getByRole('button', { name: iri, exact: true }).waitFor();
 
-  await page.goto(base + '#/changes');
+  await visit(page, base + '#/changes');
   await page.getByText(/^Watching \d+ entr/).waitFor();
   await call('POST', 'v1/instances', { service: 'invoices', host: '10.0.0.6', port: 80 });
   await page.locator('.log li', { hasText: /added.*invoices/s }).waitFor();
 
-  await page.goto(base + '#/load');
+  await visit(page, base + '#/load');
   await page.locator('.verdict').waitFor();
   assert.deepEqual(faults, []);
 
