@@ -69,7 +69,12 @@ final class SpillOver {
             if (ahead == 0 && host.limit().limit() < 1) {
                 host.resetLowestLatency(); // it is slow without a queue
             }
-        } else if (!isUndecided && host.meanLatency().lastNanos() <= toleratedNanos) {
+        } else if (isUndecided) {
+            if (ahead == 0) {
+                host.resetLowestLatency(); // or a replica that gives only errors would keep the calls that it has
+                // gained
+            }
+        } else if (host.meanLatency().lastNanos() <= toleratedNanos) {
             host.limit().recordFastResponse(ahead, pending, now);
         }
     }

@@ -4,6 +4,7 @@ package io.tagbahn.client.internal.calls;
 import io.tagbahn.client.calls.CalledHost;
 import io.tagbahn.client.calls.Caller;
 import io.tagbahn.client.calls.CallerConfig;
+import io.tagbahn.client.calls.FailureKind;
 import io.tagbahn.client.calls.HostRejected;
 import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.model.Instance;
@@ -56,6 +57,8 @@ final class LocalitySimulation {
         double workMillis;
         double failureShare;
         double rejectedShare;
+        /** Whether it responds with an error that counts as an answer, such as HTTP 404. */
+        boolean findsNothing;
         /** How many {@code prefer} terms it meets. It applies from the next list on. */
         int preference;
 
@@ -128,6 +131,31 @@ final class LocalitySimulation {
         }
     }
 
+    private final class Request implements ProtocolCall<String> {
+        private boolean isError;
+
+        @Override
+        public CompletionStage<String> on(CalledHost called) {
+            isError = hostOf(called).findsNothing;
+            return hostOf(called).serve();
+        }
+
+        @Override
+        public boolean isErrorResponse() {
+            return isError;
+        }
+
+        @Override
+        public boolean mayRetry(FailureKind kind) {
+            return true;
+        }
+
+        @Override
+        public boolean needsAnotherHost(FailureKind kind) {
+            return false;
+        }
+    }
+
     private final SteppedTime time = new SteppedTime(0);
     private final TestingHosts list = new TestingHosts();
     private final List<Host> hosts = new ArrayList<>();
@@ -159,8 +187,7 @@ final class LocalitySimulation {
         for (int i = 0; i < count; i++) {
             Caller caller = list.caller(config, time, random.split());
             realCallers.add(caller);
-            callers.add(() -> caller.callAsync(
-                    Idempotency.NOT_IDEMPOTENT, called -> hostOf(called).serve()));
+            callers.add(() -> caller.callAsync(Idempotency.NOT_IDEMPOTENT, new Request()));
         }
         list(hosts);
         return this;
@@ -216,6 +243,12 @@ final class LocalitySimulation {
             bursts(size, intervalMillis);
         });
         return this;
+    }
+
+    /** Starts this many calls at once, and runs until they have ended. */
+    Result burst(int size) {
+        time.after(millis(1), () -> IntStream.range(0, size).forEach(this::call));
+        return run(size);
     }
 
     private CompletionStage<Boolean> call(int client) {

@@ -131,6 +131,25 @@ final class LocalitySimulationTest {
         assertThat(result.leftShare()).isLessThanOrEqualTo(LEFT_SHARE_MAX);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void hostThatFindsNothingKeepsNoCallsAfterBurstsHaveEnded(Shape shape) {
+        for (int size = 2; size <= 16; size++) {
+            LocalitySimulation simulation = new LocalitySimulation(shape, SEED);
+            Host near = simulation.host(NODE, 0, 10);
+            simulation.host(ZONE, 1, 1).findsNothing = true;
+            simulation.callers(1, TIMEOUT);
+            while (simulation.burst(size).leftShare() == 0) {
+                near.workMillis += 10;
+                assertThat(near.workMillis).isLessThan(5_000);
+            }
+
+            Result result = simulation.clients(1, 10).run(CALLS);
+
+            assertThat(result.leftShare()).as("after bursts of %d", size).isLessThanOrEqualTo(LEFT_SHARE_MAX);
+        }
+    }
+
     @Test
     void failingTierIsMeasuredOnlyOnceWhileNoCallQueues() {
         LocalitySimulation simulation = new LocalitySimulation(Shape.CONSTANT, SEED);
