@@ -71,8 +71,8 @@ final class SpillOver {
             }
         } else if (isUndecided) {
             if (ahead == 0) {
-                host.resetLowestLatency(); // or a replica that gives only errors would keep the calls that it has
-                // gained
+                // Otherwise a replica that gives only errors would keep the calls that it has gained.
+                host.resetLowestLatency();
             }
         } else if (host.meanLatency().lastNanos() <= toleratedNanos) {
             host.limit().recordFastResponse(ahead, pending, now);
