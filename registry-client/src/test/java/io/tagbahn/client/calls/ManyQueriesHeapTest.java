@@ -37,7 +37,7 @@ final class ManyQueriesHeapTest {
     private static final String PREFIX = "PREFIX : <https://shop.example/ns#>\n";
     private static final int PROVIDERS = 10_000;
 
-    /** The rows of 40 queries would already fill the heap. */
+    /** The short form of the CI run uses fewer. */
     private static final int QUERIES = Integer.getInteger("caller.queries", 100);
 
     private static final int CALLS = 6;
