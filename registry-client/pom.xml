@@ -76,6 +76,16 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <!-- The forms that take a HostQuery cover these, so their users only have to recompile. -->
+          <parameter>
+            <excludes>
+              <exclude>io.tagbahn.client.calls.Caller#of(io.tagbahn.client.SemanticCopy,io.tagbahn.semantics.MatchQuery)</exclude>
+              <exclude>io.tagbahn.client.calls.Caller#of(io.tagbahn.client.SemanticCopy,io.tagbahn.semantics.MatchQuery,io.tagbahn.client.calls.CallerConfig)</exclude>
+              <exclude>io.tagbahn.client.calls.Caller#of(io.tagbahn.client.SemanticCopy,io.tagbahn.semantics.MatchQuery,io.tagbahn.client.calls.CallerConfig,java.util.function.Function,io.tagbahn.client.calls.CallListener)</exclude>
+            </excludes>
+          </parameter>
+        </configuration>
       </plugin>
     </plugins>
   </build>

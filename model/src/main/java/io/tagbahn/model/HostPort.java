@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
+import java.net.InetSocketAddress;
+
 /** A host and a TCP port, written {@code host:port}, or {@code [address]:port} for IPv6. */
 public record HostPort(Host host, int port) {
 
@@ -34,6 +36,17 @@ public record HostPort(Host host, int port) {
             throw new InvalidArgument("port", "must be a number between 1 and 65535, got '" + digits + "'");
         }
         return new HostPort(Host.parse(host), Integer.parseInt(digits));
+    }
+
+    /**
+     * Returns the address to connect a socket to. An IP address needs no lookup. A host name is resolved on each call, which can block, so
+     * call this for each new connection. If the name is unknown, the result is {@linkplain InetSocketAddress#isUnresolved unresolved}, and
+     * connecting to it fails.
+     *
+     * @since 0.10.0
+     */
+    public InetSocketAddress socketAddress() {
+        return new InetSocketAddress(host.toString(), port);
     }
 
     @Override

@@ -4,10 +4,15 @@ package io.tagbahn.client;
 import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.client.calls.CallEvent;
 import io.tagbahn.client.calls.CallRejected;
 import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.client.calls.CalledHost;
 import io.tagbahn.client.calls.Caller;
+import io.tagbahn.client.calls.CallerConfig;
+import io.tagbahn.client.calls.FailureKind;
 import io.tagbahn.client.calls.HostRejected;
 import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.client.internal.runtime.SharedCopy;
@@ -16,8 +21,12 @@ import io.tagbahn.model.Unreachable;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.server.node.RegistryCluster;
 import io.tagbahn.testsupport.FreePorts;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -74,6 +83,38 @@ final class CallerStartTest {
         second.close();
         assertThatThrownBy(() -> shared.copy().awaitReady(PATIENCE)).isInstanceOf(Unreachable.class);
         assertThatThrownBy(() -> second.awaitReady(PATIENCE)).isInstanceOf(CallRejected.class);
+    }
+
+    @Test
+    void callerForASelectorTakesAClassifierAndAListenerAndItsCallsNeedNoTimeout() {
+        List<CallEvent> events = new CopyOnWriteArrayList<>();
+        Duration timeout = Duration.ofMinutes(7);
+        try (Caller caller = Caller.of(
+                registry,
+                AT_LEAST,
+                CallerConfig.defaults().withTimeout(timeout),
+                error -> error instanceof IOException ? FailureKind.ANSWERED : FailureKind.of(error),
+                events::add)) {
+            SparqlSelector selector = AT_LEAST.with("min", 1);
+            for (int i = 0; i < 10; i++) {
+                assertThatThrownBy(() -> caller.call(selector, Idempotency.IDEMPOTENT, host -> {
+                            throw new IOException("declined");
+                        }))
+                        .hasRootCauseMessage("declined");
+            }
+
+            CalledHost blocking = caller.call(selector, Idempotency.IDEMPOTENT, host -> host);
+            CalledHost async = caller.callAsync(
+                            AT_LEAST.with("min", 2), Idempotency.IDEMPOTENT, CompletableFuture::completedFuture)
+                    .toCompletableFuture()
+                    .join();
+
+            assertThat(blocking.address().port()).as("answers open no breaker").isEqualTo(9001);
+            assertThat(async.address().port()).isEqualTo(9002);
+            assertThat(List.of(blocking.remaining(), async.remaining()))
+                    .allSatisfy(remaining -> assertThat(remaining).isBetween(Duration.ofMinutes(1), timeout));
+            await().atMost(PATIENCE).until(() -> !events.isEmpty());
+        }
     }
 
     @Test

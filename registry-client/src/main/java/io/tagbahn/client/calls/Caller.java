@@ -99,11 +99,25 @@ public final class Caller implements AutoCloseable {
      * @since 0.6.0
      */
     public static Caller of(RegistryClient registry, SparqlSelector selector, CallerConfig config) {
+        return of(registry, selector, config, FailureKind::of, CallListener.NONE);
+    }
+
+    /**
+     * Like {@link #of(RegistryClient, CallTarget, CallerConfig, Function, CallListener)}, for the hosts that a SPARQL query selects.
+     *
+     * @since 0.10.0
+     */
+    public static Caller of(
+            RegistryClient registry,
+            SparqlSelector selector,
+            CallerConfig config,
+            Function<Throwable, FailureKind> kinds,
+            CallListener listener) {
         Objects.requireNonNull(selector, "selector");
         SharedCopy shared =
                 Objects.requireNonNull(registry, "registry").engine().acquireCopy();
         try {
-            Caller caller = over(shared.copy(), selector, config, FailureKind::of, CallListener.NONE);
+            Caller caller = over(shared.copy(), selector, config, kinds, listener);
             caller.runtime.onClose(shared::release);
             return caller;
         } catch (RuntimeException e) {
@@ -113,36 +127,17 @@ public final class Caller implements AutoCloseable {
     }
 
     /**
-     * Creates a caller with {@link CallerConfig#defaults} for the hosts that inference in the client selects. Calls wait, within their deadline,
-     * for the first host list, so call {@link #awaitReady} first. Close the caller before the copy.
+     * Creates a caller with {@link CallerConfig#defaults} for the hosts that inference in the client selects with a {@link MatchQuery} or a
+     * {@link SparqlSelector}. Calls wait, within their deadline, for the first host list, so call {@link #awaitReady} first. Close the caller
+     * before the copy.
      *
      * <p>{@link SpreadConfig#keepWhenEmpty} applies only to hosts that vanish, not to one that deregisters, is drained or no longer matches.
-     */
-    public static Caller of(SemanticCopy copy, MatchQuery query) {
-        return of(copy, query, CallerConfig.defaults());
-    }
-
-    /** Like {@link #of(SemanticCopy, MatchQuery)}, with the given configuration. */
-    public static Caller of(SemanticCopy copy, MatchQuery query, CallerConfig config) {
-        return of(copy, query, config, FailureKind::of, CallListener.NONE);
-    }
-
-    /** Like {@link #of(RegistryClient, CallTarget, CallerConfig, Function, CallListener)}, for the hosts that a copy selects. */
-    public static Caller of(
-            SemanticCopy copy,
-            MatchQuery query,
-            CallerConfig config,
-            Function<Throwable, FailureKind> kinds,
-            CallListener listener) {
-        return of(copy, (HostQuery) query, config, kinds, listener);
-    }
-
-    /**
-     * Like {@link #of(SemanticCopy, MatchQuery)}, but also takes a {@link SparqlSelector}. Calls are spread over all selected hosts,
-     * so {@code ORDER BY} steers them only together with {@code LIMIT}. The next ten providers are then backups, which get a call
-     * only if no better host can take it. Under {@code LIMIT n}, at most {@code n} providers may have executed one call.
      *
-     * <p>If a selector lacks a value, every call must {@linkplain #call(SparqlSelector, Duration, Idempotency, HostCall) bring its own}.
+     * <p>Calls are spread over all selected hosts, so a selector's {@code ORDER BY} steers them only together with {@code LIMIT}. The next ten
+     * providers are then backups, which get a call only if no better host can take it. Under {@code LIMIT n}, at most {@code n} providers
+     * may have executed one call.
+     *
+     * <p>If a selector lacks a value, every call must {@linkplain #call(SparqlSelector, Idempotency, HostCall) bring its own}.
      *
      * @throws InvalidArgument if the query is a selector, and the copy's reasoner does not read the tags
      */
@@ -221,7 +216,13 @@ public final class Caller implements AutoCloseable {
      * the circuit breakers, the retry budget and the bulkhead. The first call with a set of values waits for the query, within its timeout.
      *
      * @throws InvalidArgument if the selector lacks a value, or the caller has no {@link SemanticCopy} that can run it
+     * @since 0.10.0
      */
+    public <T extends @Nullable Object> T call(SparqlSelector selector, Idempotency idempotency, HostCall<T> call) {
+        return call(selector, runtime.context().config().timeout(), idempotency, call);
+    }
+
+    /** Like {@link #call(SparqlSelector, Idempotency, HostCall)}, with its own timeout in place of the configured one. */
     public <T extends @Nullable Object> T call(
             SparqlSelector selector, Duration timeout, Idempotency idempotency, HostCall<T> call) {
         return runtime.callAt(runtime.destinationOf(selector), timeout, idempotency, call);
@@ -244,7 +245,17 @@ public final class Caller implements AutoCloseable {
         return runtime.callAsyncAt(runtime.ownDestination(), timeout, idempotency, call);
     }
 
-    /** The non-blocking form of {@link #call(SparqlSelector, Duration, Idempotency, HostCall)}. It throws at once if the selector cannot run. */
+    /**
+     * The non-blocking form of {@link #call(SparqlSelector, Idempotency, HostCall)}. It throws at once if the selector cannot run.
+     *
+     * @since 0.10.0
+     */
+    public <T extends @Nullable Object> CompletionStage<T> callAsync(
+            SparqlSelector selector, Idempotency idempotency, AsyncHostCall<T> call) {
+        return callAsync(selector, runtime.context().config().timeout(), idempotency, call);
+    }
+
+    /** Like {@link #callAsync(SparqlSelector, Idempotency, AsyncHostCall)}, with its own timeout in place of the configured one. */
     public <T extends @Nullable Object> CompletionStage<T> callAsync(
             SparqlSelector selector, Duration timeout, Idempotency idempotency, AsyncHostCall<T> call) {
         return runtime.callAsyncAt(runtime.destinationOf(selector), timeout, idempotency, call);
