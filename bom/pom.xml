@@ -58,6 +58,11 @@
       </dependency>
       <dependency>
         <groupId>io.tagbahn</groupId>
+        <artifactId>tagbahn-thrift-caller</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tagbahn</groupId>
         <artifactId>tagbahn-spring-cloud</artifactId>
         <version>${project.version}</version>
       </dependency>

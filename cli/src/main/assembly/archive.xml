@@ -30,6 +30,7 @@
         <include>examples/grpc/src/main/**</include>
         <include>examples/java/src/main/**</include>
         <include>examples/spring-cloud/src/main/**</include>
+        <include>examples/thrift/**</include>
         <include>tests/conformance/**</include>
         <include>tests/frameworks/*/src/**</include>
         <include>thrift/src/main/thrift/registry.thrift</include>
@@ -37,6 +38,9 @@
       </includes>
       <excludes>
         <exclude>examples/payments/target/**</exclude>
+        <exclude>examples/thrift/target/**</exclude>
+        <exclude>examples/thrift/pom.xml</exclude>
+        <exclude>examples/thrift/src/test/**</exclude>
         <exclude>**/node_modules/**</exclude>
         <exclude>**/__pycache__/**</exclude>
       </excludes>
