@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandledBody<T> implements BodySubscriber<T> {
 
-    private final Runnable onReadable;
     private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
     /** The subscriber's last signal. */
     private final CompletableFuture<Void> end = new CompletableFuture<>();
 
     private final CompletableFuture<T> result = new CompletableFuture<>();
+    private volatile Runnable onReadable = () -> {};
     private volatile Optional<BodySubscriber<T>> opened = Optional.empty();
     private volatile @Nullable Throwable handlerFailure;
 
@@ -34,9 +34,9 @@ final class HandledBody<T> implements BodySubscriber<T> {
     @GuardedBy("this")
     private @Nullable BodySubscriber<T> subscriber;
 
-    /** @param onReadable runs on a thread of the HTTP client on which a handler may block */
-    HandledBody(Runnable onReadable) {
-        this.onReadable = onReadable;
+    /** Sets an action to run on a thread of the HTTP client on which a handler may block. */
+    void onReadable(Runnable action) {
+        onReadable = action;
     }
 
     /** Applies a handler, and offers it what has arrived. Call it at most once. */

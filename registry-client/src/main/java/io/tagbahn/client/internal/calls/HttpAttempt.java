@@ -32,8 +32,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLHandshakeException;
@@ -61,7 +59,7 @@ final class HttpAttempt<T> implements BodyHandler<T> {
     private final BodyHandler<T> handler;
     private final Predicate<FailureKind> isSafeToRepeat;
     private final OutgoingBody requestBody;
-    private final HandledBody<T> responseBody = new HandledBody<>(this::readIfAsync);
+    private final HandledBody<T> responseBody = new HandledBody<>();
     private final CompletableFuture<HttpResponse<T>> exchange = new CompletableFuture<>();
     private final boolean followsRedirects;
     private final boolean isJdkClient;
@@ -146,8 +144,26 @@ final class HttpAttempt<T> implements BodyHandler<T> {
                 (wasAwaitingOwnBody ? "the request's body was not supplied" : "no complete response") + within);
     }
 
-    /** Returns a stage that is complete. */
-    CompletionStage<Integer> send(HttpClient client) throws InterruptedException {
+    /** Returns a stage that is complete. A host name needs another thread, because no timeout could end its resolution on this one. */
+    CompletionStage<Integer> send(HttpClient client, HttpTransport transport) throws InterruptedException {
+        try {
+            if (address.host().address().isPresent()) {
+                sendHere(client);
+            } else {
+                sendAsync(client, transport);
+            }
+            outcome.get();
+        } catch (ExecutionException | CancellationException e) {
+            return status();
+        } catch (InterruptedException e) {
+            wasAwaitingOwnBody = requestBody.isAwaitingSource();
+            fail(e);
+            throw e;
+        }
+        return status();
+    }
+
+    private void sendHere(HttpClient client) throws InterruptedException {
         BlockingExchange blocking = new BlockingExchange();
         cancelExchange = blocking::cancel;
         try {
@@ -156,48 +172,26 @@ final class HttpAttempt<T> implements BodyHandler<T> {
                 open();
             }
             read();
-            outcome.get();
-        } catch (IOException | ExecutionException | RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             fail(Futures.cause(e));
-        } catch (InterruptedException e) {
-            throw interrupted(e);
         }
-        return status();
     }
 
     /**
-     * Like {@link #send}, for a host name. The JDK would resolve it on the calling thread, where no timeout can end that. Another client
-     * still starts on that thread, because it may read its trace.
+     * The JDK's {@code sendAsync} reports a failure through the common pool, which the application may have blocked, so another thread calls
+     * its {@code send}. A client that wraps the JDK's starts on this thread if it can, because it may read the thread's trace.
      */
-    CompletionStage<Integer> sendAndWait(HttpClient client, Executor worker) throws InterruptedException {
-        if (isJdkClient) {
-            worker.execute(new FutureTask<>(() -> send(client)));
+    CompletionStage<Integer> sendAsync(HttpClient client, HttpTransport transport) {
+        if (isJdkClient || !UriHosts.accepts(address)) {
+            transport.runExchange(client, () -> {
+                try {
+                    sendHere(client);
+                } catch (InterruptedException | Error e) {
+                    fail(e);
+                }
+            });
         } else {
-            sendAsync(client, worker);
-        }
-        try {
-            outcome.get();
-        } catch (ExecutionException | CancellationException e) {
-            return status();
-        } catch (InterruptedException e) {
-            throw interrupted(e);
-        }
-        return status();
-    }
-
-    private InterruptedException interrupted(InterruptedException interruption) {
-        wasAwaitingOwnBody = requestBody.isAwaitingSource();
-        fail(interruption);
-        return interruption;
-    }
-
-    /** The JDK completes its future in the common pool, which the application may have blocked. So a response does not wait for that future. */
-    CompletionStage<Integer> sendAsync(HttpClient client, Executor worker) {
-        isAsync = true;
-        if (UriHosts.accepts(address)) {
             start(client);
-        } else {
-            worker.execute(() -> start(client));
         }
         CompletionStage<Integer> status = status();
         status.whenComplete((code, error) -> {
@@ -209,6 +203,8 @@ final class HttpAttempt<T> implements BodyHandler<T> {
     }
 
     private void start(HttpClient client) {
+        isAsync = true;
+        responseBody.onReadable(this::read);
         try {
             CompletableFuture<HttpResponse<T>> running = client.sendAsync(outgoing(), this);
             cancelExchange = () -> running.cancel(true);
@@ -261,17 +257,11 @@ final class HttpAttempt<T> implements BodyHandler<T> {
     }
 
     /**
-     * A blocking call opens the body only once an interrupt can no longer cancel the exchange. Under HTTP/2, a cancellation harms no other
+     * A blocking exchange opens the body only once an interrupt can no longer cancel the exchange. Under HTTP/2, a cancellation harms no other
      * request, and the JDK discards an unread body if the host closes the connection.
      */
     private boolean opensAtOnce() {
         return isAsync || head().orElseThrow().version() != HttpClient.Version.HTTP_1_1;
-    }
-
-    private void readIfAsync() {
-        if (isAsync) {
-            read();
-        }
     }
 
     private void read() {

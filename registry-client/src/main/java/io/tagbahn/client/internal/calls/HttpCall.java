@@ -167,12 +167,7 @@ public final class HttpCall<T> implements ProtocolCall<Integer> {
         HttpAttempt<T> attempt = new HttpAttempt<>(context, client, request, host, handler, this::isSafeToRepeat);
         add(attempt);
         attempt.startTimers(host.remaining(), transport, Objects.requireNonNull(connection));
-        if (!isBlocking) {
-            return attempt.sendAsync(client, transport.workers());
-        }
-        return host.address().host().address().isPresent()
-                ? attempt.send(client)
-                : attempt.sendAndWait(client, transport.workers());
+        return isBlocking ? attempt.send(client, transport) : attempt.sendAsync(client, transport);
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -22,13 +23,17 @@ public final class HttpTransport {
     /** Allows for a lost SYN, which takes a second. */
     private static final Duration LAST_CONNECT_MIN = Duration.ofSeconds(3);
 
-    private final Optional<Duration> clientsConnectTimeout;
+    /** Further exchanges get virtual threads. The first ones do not, so that they go on while the application occupies every carrier. */
+    private static final int EXCHANGE_WORKERS_MAX = 64;
 
+    private final Optional<Duration> clientsConnectTimeout;
     private final boolean ownsClient;
 
-    /** Runs the blocking requests to host names, and the tasks of a client that ends with the caller. */
+    /** Runs exchanges, and the tasks of a client that ends with the caller. */
     private final ThreadPoolExecutor workers = new ThreadPoolExecutor(
             0, Integer.MAX_VALUE, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), Threads.daemon("tagbahn-caller-http"));
+
+    private final AtomicInteger exchanges = new AtomicInteger();
 
     /** Null once closed. */
     private volatile @Nullable HttpClient client;
@@ -50,8 +55,20 @@ public final class HttpTransport {
         return new HttpTransport(workers -> client, /* ownsClient= */ false);
     }
 
-    Executor workers() {
-        return workers;
+    /** Runs a blocking exchange on another thread, and keeps the client open for it. */
+    void runExchange(HttpClient open, Runnable exchange) {
+        Executor thread = exchanges.incrementAndGet() <= EXCHANGE_WORKERS_MAX ? workers : Thread::startVirtualThread;
+        thread.execute(() -> {
+            exchange.run();
+            exchanges.decrementAndGet();
+            shutDownIfUnused(open);
+        });
+    }
+
+    private void shutDownIfUnused(@Nullable HttpClient open) {
+        if (ownsClient && open != null && client == null && exchanges.get() == 0) {
+            open.shutdown();
+        }
     }
 
     /** Returns whether an object is a part of the JDK's HTTP client, whose behaviour is known. */
@@ -88,8 +105,6 @@ public final class HttpTransport {
         HttpClient open = client;
         client = null;
         workers.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
-        if (open != null && ownsClient) {
-            open.shutdown();
-        }
+        shutDownIfUnused(open);
     }
 }

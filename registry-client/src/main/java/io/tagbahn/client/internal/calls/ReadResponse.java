@@ -15,7 +15,7 @@ import javax.net.ssl.SSLSession;
  * A response whose body was read after its head had been received.
  *
  * @param sent the request, or empty if the client may have followed a redirect
- * @param exchange the JDK's own response. It may be waiting in the common pool, so it is used only for what the head lacks
+ * @param exchange the client's own response. That of a wrapping client may be waiting in the common pool, so it is used only for what the head lacks
  */
 public record ReadResponse<T>(
         Optional<HttpRequest> sent,

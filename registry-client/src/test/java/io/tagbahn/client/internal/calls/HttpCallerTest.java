@@ -455,13 +455,11 @@ final class HttpCallerTest {
         });
     }
 
-    @Test
-    void blockedCommonPoolLosesNoCall() throws Exception {
-        if (!isAsync) {
-            // A refused connection to a host name must not wait for the pool either.
-            hosts.add(Instance.of(new ServiceName("books"), HostPort.parse("localhost:" + FreePorts.next()))
-                    .withLocality(TestingHosts.zone("near")));
-        }
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1", "localhost"})
+    void blockedCommonPoolLosesNoCall(String refusing) throws Exception {
+        hosts.add(Instance.of(new ServiceName("books"), HostPort.parse(refusing + ":" + FreePorts.next()))
+                .withLocality(TestingHosts.zone("near")));
         HttpCaller caller = callerOf(responding(429, ""), responding(200, "ok"));
         int workers = ForkJoinPool.getCommonPoolParallelism();
         CountDownLatch blocked = new CountDownLatch(workers);
@@ -479,6 +477,7 @@ final class HttpCallerTest {
 
             assertThat(response.body()).isEqualTo("ok");
             assertThat(response.uri()).hasPort(hosts.get(hosts.size() - 1).port());
+            assertThat(response.previousResponse()).isEmpty();
         } finally {
             released.release(workers);
         }
