@@ -177,6 +177,10 @@
               <version>${spring-boot.version}</version>
             </path>
           </annotationProcessorPaths>
+          <!-- The module spring-cloud-boot4-test compiles these. -->
+          <testExcludes>
+            <testExclude>**/*OnBoot4Test.java</testExclude>
+          </testExcludes>
         </configuration>
       </plugin>
       <plugin>
@@ -190,6 +194,15 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <!-- The request factory and the connector replace these, as the upgrade guide says. Drop this with the next baseline. -->
+          <parameter>
+            <excludes>
+              <exclude>io.tagbahn.spring.TagbahnExchangeFilter</exclude>
+              <exclude>io.tagbahn.spring.TagbahnInterceptor</exclude>
+            </excludes>
+          </parameter>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -1,31 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.net.http.HttpResponse.BodyHandler;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.net.http.HttpResponse.BodySubscriber;
+import java.net.http.HttpResponse.BodySubscribers;
+import java.net.http.HttpResponse.ResponseInfo;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the start of a response's body before the call ends, and streams the rest. The call's timeout thus covers an ordinary body, and
  * a provider that hangs after its headers counts as failed.
- *
- * @param <T> the type of the stream
  */
-final class ReadAhead<T> implements BodySubscriber<ReadAhead.Body<T>> {
-
-    /** @param rest empty if the start is the whole body */
-    @SuppressWarnings("ArrayRecordComponent") // is never compared, and has one reader
-    record Body<T>(byte[] start, Optional<T> rest) {}
+final class ReadAhead implements BodySubscriber<InputStream> {
 
     private static final int BYTES_MAX = 1 << 20;
 
@@ -33,30 +30,21 @@ final class ReadAhead<T> implements BodySubscriber<ReadAhead.Body<T>> {
     private static final Pattern STREAMING = Pattern.compile(
             "(text/event-stream|application/(x-ndjson|jsonl|json-seq|stream\\+))", Pattern.CASE_INSENSITIVE);
 
-    private final Supplier<BodySubscriber<T>> streams;
     private final int bytesMax;
-    private final CompletableFuture<Body<T>> body = new CompletableFuture<>();
+    private final CompletableFuture<InputStream> body = new CompletableFuture<>();
 
     // The signals of a subscription are serial, so these need no lock.
     private final ByteArrayOutputStream start = new ByteArrayOutputStream();
     private Flow.@Nullable Subscription subscription;
-    private @Nullable BodySubscriber<T> rest;
+    private @Nullable BodySubscriber<InputStream> rest;
 
-    private ReadAhead(Supplier<BodySubscriber<T>> streams, int bytesMax) {
-        this.streams = streams;
-        this.bytesMax = bytesMax;
-    }
-
-    /** @param streams creates a subscriber that gives its result without waiting for the body */
-    static <T> BodyHandler<Body<T>> handler(Supplier<BodySubscriber<T>> streams) {
-        return response -> {
-            String type = response.headers().firstValue("Content-Type").orElse("");
-            return new ReadAhead<>(streams, STREAMING.matcher(type).lookingAt() ? 0 : BYTES_MAX);
-        };
+    ReadAhead(ResponseInfo response) {
+        String type = response.headers().firstValue("Content-Type").orElse("");
+        this.bytesMax = STREAMING.matcher(type).lookingAt() ? 0 : BYTES_MAX;
     }
 
     @Override
-    public CompletionStage<Body<T>> getBody() {
+    public CompletionStage<InputStream> getBody() {
         return body;
     }
 
@@ -86,10 +74,20 @@ final class ReadAhead<T> implements BodySubscriber<ReadAhead.Body<T>> {
             source.request(1);
             return;
         }
-        BodySubscriber<T> stream = streams.get();
+        BodySubscriber<InputStream> stream = BodySubscribers.ofInputStream();
         rest = stream;
         stream.onSubscribe(source);
-        stream.getBody().thenAccept(opened -> body.complete(new Body<>(start.toByteArray(), Optional.of(opened))));
+        stream.getBody().thenAccept(opened -> body.complete(afterStart(opened)));
+    }
+
+    private InputStream afterStart(InputStream opened) {
+        return new SequenceInputStream(new ByteArrayInputStream(start.toByteArray()), opened) {
+            /** Unlike the inherited method, this is safe while another thread reads. */
+            @Override
+            public void close() throws IOException {
+                opened.close();
+            }
+        };
     }
 
     @Override
@@ -104,7 +102,7 @@ final class ReadAhead<T> implements BodySubscriber<ReadAhead.Body<T>> {
     @Override
     public void onComplete() {
         if (rest == null) {
-            body.complete(new Body<>(start.toByteArray(), Optional.empty()));
+            body.complete(new ByteArrayInputStream(start.toByteArray()));
         } else {
             rest.onComplete();
         }

@@ -2,13 +2,11 @@
 package io.tagbahn.spring;
 
 import io.tagbahn.client.ProviderRow;
-import io.tagbahn.client.calls.HttpCaller;
 import io.tagbahn.semantics.SparqlSelector;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -20,7 +18,7 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 
 /**
- * The selector of a request, and the row of its response, for {@link TagbahnInterceptor} and {@link TagbahnExchangeFilter}.
+ * The selector of a request, and the row of its response, for {@link TagbahnRequestFactory} and {@link TagbahnConnector}.
  *
  * <pre>{@code
  * ResponseEntity<String> quote = client.get()
@@ -47,7 +45,7 @@ public final class TagbahnCalls {
     /**
      * Returns the row of the provider that has sent a response, as {@link ProviderRow#texts} does. It is empty if no selector has chosen the host.
      *
-     * @param headers the headers of a response from the interceptor or the filter. In any other response, the server may have set the row
+     * @param headers the headers of a response from the request factory or the connector. In any other response, the server may have set the row
      */
     public static Map<String, String> rowOf(HttpHeaders headers) {
         Map<String, String> row = new LinkedHashMap<>();
@@ -77,7 +75,7 @@ public final class TagbahnCalls {
     }
 
     static HttpRequest toJdkRequest(HttpMethod method, URI uri, HttpHeaders headers, byte[] body) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(uri)
+        HttpRequest.Builder request = HttpRequest.newBuilder(withAnyHost(uri))
                 .method(method.name(), body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));
         headers.forEach((name, values) -> {
             if (!TRANSPORT_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
@@ -87,18 +85,14 @@ public final class TagbahnCalls {
         return request.build();
     }
 
-    /** Returns the provider's headers, with the row from the query in place of any that the provider has sent. */
-    static HttpHeaders headersOf(HttpResponse<?> response) {
-        HttpHeaders headers = new HttpHeaders();
-        response.headers().map().forEach((name, values) -> {
-            if (!name.equalsIgnoreCase(ProviderRow.HEADER)) {
-                values.forEach(value -> headers.add(name, value));
-            }
-        });
-        String row = HttpCaller.rowOf(response).toQueryString();
-        if (!row.isEmpty()) {
-            headers.set(ProviderRow.HEADER, row);
+    /** The caller replaces the host, so the application's URI needs none that the JDK accepts. Without a scheme, or with {@code lb}, it means HTTP. */
+    private static URI withAnyHost(URI uri) {
+        String scheme = uri.getScheme() == null || uri.getScheme().equalsIgnoreCase("lb") ? "http" : uri.getScheme();
+        if (uri.isOpaque() || !(scheme.equalsIgnoreCase("http") || scheme.equalsIgnoreCase("https"))) {
+            throw new IllegalArgumentException(
+                    "a request's URI must be a path, or start with http://, https:// or lb://, not " + scheme + ":");
         }
-        return headers;
+        String path = uri.getRawPath().startsWith("/") ? uri.getRawPath() : "/" + uri.getRawPath();
+        return URI.create(scheme + "://provider" + path + (uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery()));
     }
 }

@@ -18,10 +18,13 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.RequestAttribute;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
-import org.springframework.web.reactive.function.client.ExchangeStrategies;
+import org.springframework.web.client.support.RestClientAdapter;
 import org.springframework.web.reactive.function.client.WebClient;
+import org.springframework.web.service.annotation.GetExchange;
+import org.springframework.web.service.invoker.HttpServiceProxyFactory;
 import reactor.core.publisher.Mono;
 
 /** The application of the guide to selecting providers in Spring. Compiled for both Spring Boot 3 and 4. */
@@ -35,6 +38,11 @@ final class TravelAgency {
     private final HttpCaller suppliers;
     private final RestClient client;
     private final WebClient webClient;
+
+    interface Quotes {
+        @GetExchange("/quote")
+        ResponseEntity<String> quote(@RequestAttribute(TagbahnCalls.SELECTOR) SparqlSelector selector);
+    }
 
     @Configuration(proxyBeanMethods = false)
     static class Beans {
@@ -59,10 +67,10 @@ final class TravelAgency {
         this.copy = copy;
         this.suppliers = suppliers;
         client = RestClient.builder()
-                .requestInterceptor(TagbahnInterceptor.of(suppliers))
+                .requestFactory(TagbahnRequestFactory.of(suppliers))
                 .build();
         webClient = WebClient.builder()
-                .filter(TagbahnExchangeFilter.of(suppliers, ExchangeStrategies.withDefaults()))
+                .clientConnector(TagbahnConnector.of(suppliers))
                 .build();
     }
 
@@ -106,11 +114,17 @@ final class TravelAgency {
                 .map(quote -> TagbahnCalls.rowOf(quote.getHeaders()));
     }
 
+    ResponseEntity<String> quoteWithInterface(SparqlSelector selector) {
+        Quotes quotes = HttpServiceProxyFactory.builderFor(RestClientAdapter.create(client))
+                .build()
+                .createClient(Quotes.class);
+        return quotes.quote(selector);
+    }
+
     ResponseEntity<String> quoteWithRestTemplate(SparqlSelector selector) {
-        RestTemplate template = new RestTemplate();
+        RestTemplate template = new RestTemplate(TagbahnRequestFactory.of(suppliers));
         template.getClientHttpRequestInitializers()
                 .add(request -> request.getAttributes().put(TagbahnCalls.SELECTOR, selector));
-        template.getInterceptors().add(TagbahnInterceptor.of(suppliers));
         return template.getForEntity("http://suppliers/quote", String.class);
     }
 }

@@ -66,13 +66,12 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
-import org.springframework.web.reactive.function.client.ExchangeStrategies;
 import org.springframework.web.reactive.function.client.WebClient;
 import org.springframework.web.reactive.function.client.WebClientRequestException;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
-/** The interceptor and the filter, compared with a plain {@link HttpCaller}. Runs on both Spring Boot 3 and 4. */
+/** The request factory and the connector, compared with a plain {@link HttpCaller}. Runs on both Spring Boot 3 and 4. */
 class ValuesAndRowsTest {
 
     private static final int VALUE_SETS = Integer.getInteger("values.sets", 100);
@@ -164,17 +163,15 @@ class ValuesAndRowsTest {
 
     private static RestClient restClient(HttpCaller caller) {
         return RestClient.builder()
-                .requestInterceptor(TagbahnInterceptor.of(caller))
+                .requestFactory(TagbahnRequestFactory.of(caller))
                 .defaultStatusHandler(_ -> true, (_, _) -> {})
                 .build();
     }
 
     private static WebClient webClient(HttpCaller caller) {
-        ExchangeStrategies codecs = ExchangeStrategies.builder()
-                .codecs(all -> all.defaultCodecs().maxInMemorySize(-1))
-                .build();
         return WebClient.builder()
-                .filter(TagbahnExchangeFilter.of(caller, codecs))
+                .clientConnector(TagbahnConnector.of(caller))
+                .codecs(all -> all.defaultCodecs().maxInMemorySize(-1))
                 .build();
     }
 
@@ -392,8 +389,7 @@ class ValuesAndRowsTest {
 
     @Test
     void restTemplateCanBeWrappedToTakeAttributes() throws InterruptedException {
-        RestTemplate template = new RestTemplate();
-        template.getInterceptors().add(TagbahnInterceptor.of(caller(CONFIG)));
+        RestTemplate template = new RestTemplate(TagbahnRequestFactory.of(caller(CONFIG)));
 
         assertThat(RestClient.create(template)
                         .get()
@@ -502,6 +498,8 @@ class ValuesAndRowsTest {
             assertThat(agency.rowWithWebClient(alps(2)).block(PATIENT)).containsEntry("fee", "4.5");
             assertThat(TagbahnCalls.rowOf(agency.quoteWithRestTemplate(alps(2)).getHeaders()))
                     .containsEntry("fee", "4.5");
+            assertThat(TagbahnCalls.rowOf(agency.quoteWithInterface(alps(2)).getHeaders()))
+                    .containsEntry("fee", "4.5");
 
             assertThat(agency.offers("alps", 2))
                     .containsExactly(
@@ -542,7 +540,10 @@ class ValuesAndRowsTest {
     void codeOfTheGuideIsFromTheApplication() throws IOException {
         Path root = Path.of("..", "..");
         StringBuilder sources = new StringBuilder();
-        for (String file : List.of("java/io/tagbahn/spring/TravelAgency.java", "resources/travel/best.rq")) {
+        for (String file : List.of(
+                "java/io/tagbahn/spring/TravelAgency.java",
+                "java/io/tagbahn/spring/HttpServicesOnBoot4Test.java",
+                "resources/travel/best.rq")) {
             sources.append(Files.readString(
                     root.resolve("clients/spring-cloud/src/test").resolve(file)));
         }

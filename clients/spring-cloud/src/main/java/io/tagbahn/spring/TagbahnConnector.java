@@ -1,21 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
+import io.tagbahn.client.calls.CallFailure;
 import io.tagbahn.client.calls.HttpCaller;
 import io.tagbahn.concurrent.Futures;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpCookie;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandler;
-import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
@@ -26,7 +29,6 @@ import org.springframework.core.io.buffer.DataBufferUtils;
 import org.springframework.core.io.buffer.DefaultDataBufferFactory;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
-import org.springframework.http.HttpStatusCode;
 import org.springframework.http.ResponseCookie;
 import org.springframework.http.client.reactive.AbstractClientHttpRequest;
 import org.springframework.http.client.reactive.AbstractClientHttpResponse;
@@ -35,26 +37,34 @@ import org.springframework.http.client.reactive.ClientHttpRequest;
 import org.springframework.http.client.reactive.ClientHttpResponse;
 import org.springframework.util.LinkedMultiValueMap;
 import org.springframework.util.MultiValueMap;
-import reactor.adapter.JdkFlowAdapter;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.SynchronousSink;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
-/** Converts between the reactive messages of Spring and those of an {@link HttpCaller}. */
-final class CallerConnector implements ClientHttpConnector {
+/**
+ * Sends the requests of a {@code WebClient} through an {@link HttpCaller}, as {@link TagbahnRequestFactory} does for the blocking clients. It
+ * collects a request's body in memory, so that another provider can get it too. Cancelling the subscription abandons the call.
+ *
+ * <p>A call without a response fails with a {@code WebClientRequestException} whose cause is a {@link CallFailure}. Thread-safe.
+ *
+ * @since 0.10.0
+ */
+public final class TagbahnConnector implements ClientHttpConnector {
 
-    private static final Logger log = LoggerFactory.getLogger(CallerConnector.class);
+    private static final Logger log = LoggerFactory.getLogger(TagbahnConnector.class);
     private static final DataBufferFactory BUFFERS = DefaultDataBufferFactory.sharedInstance;
-    private static final BodyHandler<ReadAhead.Body<Flux<ByteBuffer>>> BODY =
-            ReadAhead.handler(() -> BodySubscribers.mapping(BodySubscribers.ofPublisher(), CallerConnector::toFlux));
 
     private final HttpCaller caller;
 
-    CallerConnector(HttpCaller caller) {
-        this.caller = caller;
+    private TagbahnConnector(HttpCaller caller) {
+        this.caller = Objects.requireNonNull(caller, "caller");
     }
 
-    private static Flux<ByteBuffer> toFlux(Flow.Publisher<List<ByteBuffer>> body) {
-        return JdkFlowAdapter.flowPublisherToFlux(body).flatMapIterable(Function.identity(), 1);
+    /** Creates a connector for a caller, which other clients may share and which the application closes. */
+    public static TagbahnConnector of(HttpCaller caller) {
+        return new TagbahnConnector(caller);
     }
 
     @Override
@@ -64,20 +74,19 @@ final class CallerConnector implements ClientHttpConnector {
             Request request = new Request(method, uri);
             return writer.apply(request)
                     .then(Mono.defer(() -> subscribeTo(send(request))))
-                    .map(Response::new);
+                    .map(response -> new Response(new CallerResponse(response, /* isBuffering= */ false), response));
         });
     }
 
-    private CompletableFuture<HttpResponse<ReadAhead.Body<Flux<ByteBuffer>>>> send(Request request) {
+    private CompletableFuture<HttpResponse<InputStream>> send(Request request) {
         HttpRequest outgoing = request.toJdkRequest();
         return TagbahnCalls.selectorOf(request.getAttributes())
-                .map(selector -> caller.sendAsync(selector, outgoing, BODY))
-                .orElseGet(() -> caller.sendAsync(outgoing, BODY));
+                .map(selector -> caller.sendAsync(selector, outgoing, ReadAhead::new))
+                .orElseGet(() -> caller.sendAsync(outgoing, ReadAhead::new));
     }
 
     /** A cancellation abandons the call, or closes the stream of a response that has arrived just before. */
-    private static Mono<HttpResponse<ReadAhead.Body<Flux<ByteBuffer>>>> subscribeTo(
-            CompletableFuture<HttpResponse<ReadAhead.Body<Flux<ByteBuffer>>>> call) {
+    private static Mono<HttpResponse<InputStream>> subscribeTo(CompletableFuture<HttpResponse<InputStream>> call) {
         return Mono.create(sink -> {
             AtomicBoolean isCancelled = new AtomicBoolean();
             sink.onCancel(() -> {
@@ -86,10 +95,7 @@ final class CallerConnector implements ClientHttpConnector {
             });
             var _ = call.whenComplete((response, error) -> {
                 if (error == null && isCancelled.get()) {
-                    response.body()
-                            .rest()
-                            .ifPresent(
-                                    rest -> rest.onErrorComplete().subscribe().dispose());
+                    new CallerResponse(response, /* isBuffering= */ false).close();
                 } else if (error == null) {
                     sink.success(response);
                 } else if (!isCancelled.get()) {
@@ -177,28 +183,46 @@ final class CallerConnector implements ClientHttpConnector {
 
     private static final class Response extends AbstractClientHttpResponse {
 
-        Response(HttpResponse<ReadAhead.Body<Flux<ByteBuffer>>> response) {
-            super(
-                    HttpStatusCode.valueOf(response.statusCode()),
-                    TagbahnCalls.headersOf(response),
-                    cookiesOf(response),
-                    buffersOf(response.body()));
+        private static final int CHUNK_BYTES = 8_192;
+        private static final Scheduler STREAM_READERS = Schedulers.fromExecutor(Thread::startVirtualThread);
+
+        // HttpCookie does not know these attributes.
+        private static final Pattern SAME_SITE = Pattern.compile("(?i);\\s*SameSite\\s*=\\s*(\\w+)");
+        private static final Pattern PARTITIONED = Pattern.compile("(?i);\\s*Partitioned\\s*(;|$)");
+
+        Response(CallerResponse response, HttpResponse<?> original) {
+            super(response.getStatusCode(), response.getHeaders(), cookiesOf(original), buffersOf(response));
         }
 
-        /** Subscribes to the rest at once, so that a cancellation during the start closes its connection. */
-        private static Flux<DataBuffer> buffersOf(ReadAhead.Body<Flux<ByteBuffer>> body) {
-            Flux<ByteBuffer> start = body.start().length == 0 ? Flux.empty() : Flux.just(ByteBuffer.wrap(body.start()));
-            return body.rest()
-                    .map(rest -> Flux.mergeSequential(List.of(start, rest), 2, 1))
-                    .orElse(start)
-                    .map(BUFFERS::wrap);
+        /** A cancellation closes the body, which fails a read that is waiting. Reactor would log that failure. */
+        private static Flux<DataBuffer> buffersOf(CallerResponse response) {
+            AtomicBoolean isCancelled = new AtomicBoolean();
+            Flux<DataBuffer> buffers = Flux.generate(sink -> read(response, sink));
+            return (response.isInMemory() ? buffers : buffers.subscribeOn(STREAM_READERS))
+                    .onErrorComplete(_ -> isCancelled.get())
+                    .doOnCancel(() -> isCancelled.set(true))
+                    .doFinally(_ -> response.close());
+        }
+
+        private static void read(CallerResponse response, SynchronousSink<DataBuffer> sink) {
+            try {
+                byte[] chunk = new byte[CHUNK_BYTES];
+                int length = response.getBody().read(chunk);
+                if (length < 0) {
+                    sink.complete();
+                } else {
+                    sink.next(BUFFERS.wrap(ByteBuffer.wrap(chunk, 0, length)));
+                }
+            } catch (IOException e) {
+                sink.error(e);
+            }
         }
 
         private static MultiValueMap<String, ResponseCookie> cookiesOf(HttpResponse<?> response) {
             MultiValueMap<String, ResponseCookie> cookies = new LinkedMultiValueMap<>();
             for (String header : response.headers().allValues(HttpHeaders.SET_COOKIE)) {
                 try {
-                    HttpCookie.parse(header).forEach(cookie -> cookies.add(cookie.getName(), toSpringCookie(cookie)));
+                    HttpCookie.parse(header).forEach(cookie -> cookies.add(cookie.getName(), toSpring(cookie, header)));
                 } catch (IllegalArgumentException e) {
                     log.debug(
                             "ignoring a malformed cookie from {}",
@@ -208,13 +232,16 @@ final class CallerConnector implements ClientHttpConnector {
             return cookies;
         }
 
-        private static ResponseCookie toSpringCookie(HttpCookie cookie) {
+        private static ResponseCookie toSpring(HttpCookie cookie, String header) {
+            Matcher sameSite = SAME_SITE.matcher(header);
             return ResponseCookie.fromClientResponse(cookie.getName(), cookie.getValue())
                     .domain(cookie.getDomain())
                     .path(cookie.getPath())
                     .maxAge(cookie.getMaxAge())
                     .secure(cookie.getSecure())
                     .httpOnly(cookie.isHttpOnly())
+                    .sameSite(sameSite.find() ? sameSite.group(1) : null)
+                    .partitioned(PARTITIONED.matcher(header).find())
                     .build();
         }
     }
