@@ -104,10 +104,12 @@ class ChannelFailoverTest {
         ManagedChannel channel = toCheapest("tagbahn_weighted");
         best.shutdownNow().awaitTermination();
         await().ignoreExceptions()
-                .during(Duration.ofMillis(500))
+                .during(Duration.ofSeconds(1))
                 .until(() -> WhoService.ask(channel).equals("backup"));
 
-        registry.register("refunds", "127.0.0.1:" + bestPort);
+        RegistryClient other = TestClients.connect(cluster.addresses());
+        shutdowns.add(other::close);
+        other.register("refunds", "127.0.0.1:" + bestPort);
         Server refunds = serve("refunds", bestPort);
         List<String> answers = new ArrayList<>();
         await().pollInterval(Duration.ofMillis(100))

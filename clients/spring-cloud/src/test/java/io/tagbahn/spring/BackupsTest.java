@@ -148,7 +148,7 @@ class BackupsTest {
         best.stop(0);
         await().during(Duration.ofMillis(500)).until(() -> answer("cheapest").equals("backup"));
 
-        Registration registration = registry.register("refunds", "127.0.0.1:" + BEST_PORT);
+        Registration registration = restarted.register("refunds", "127.0.0.1:" + BEST_PORT);
         HttpServer refunds = serve("refunds", BEST_PORT, () -> 200);
         List<String> answers = new ArrayList<>();
         await().pollInterval(Duration.ofMillis(100))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -110,13 +111,13 @@ final class AddressReuseTest {
         }
     }
 
-    /** Returns a caller that has called the provider, and has seen it crash. */
+    /** Returns a caller that has called the provider, and has seen it crash. A service that registers afterwards has not started with it. */
     private HttpCaller afterCrash(Caller caller, String meanwhile) throws IOException {
         HttpCaller payments = own(HttpCaller.of(caller));
         HttpServer acme = serve("acme", port);
         await().until(() -> pay(payments).equals("acme"));
         acme.stop(0);
-        assertAnswers(payments, meanwhile, Duration.ofMillis(500));
+        assertAnswers(payments, meanwhile, Duration.ofSeconds(1));
         return payments;
     }
 
@@ -140,7 +141,7 @@ final class AddressReuseTest {
         HttpCaller payments = afterCrash(Caller.of(registry, SparqlSelector.parse(TestProviders.CHEAPEST)), "giro");
 
         HttpServer refunds = serve("refunds", port);
-        registry.register("refunds", address);
+        own(TestClients.connect(nodes)).register("refunds", address);
         assertAnswers(payments, "giro", PROBED_WITHIN);
 
         refunds.stop(0);
@@ -151,13 +152,14 @@ final class AddressReuseTest {
 
     @Test
     void serviceThatListensFirstLosesThePaymentsOnceItRegisters() throws IOException {
-        RegistryClient registry = connect(own(TestNodes.start(LONG_LEASES)));
+        Node node = own(TestNodes.start(LONG_LEASES));
+        RegistryClient registry = connect(node);
         registry.register("acme", address);
         HttpCaller payments = afterCrash(Caller.of(registry, ACME), LOST);
         serve("refunds", port);
         await().until(() -> pay(payments).equals("refunds"));
 
-        registry.register("refunds", address);
+        connect(node).register("refunds", address);
 
         await().until(() -> pay(payments).equals(LOST));
         assertAnswers(payments, LOST, PROBED_WITHIN);
@@ -233,6 +235,45 @@ final class AddressReuseTest {
         restarted.register("acme", address);
         assertAnswers(unchanged, "acme", Duration.ofSeconds(1));
         await().until(() -> pay(legacy).equals("acme"));
+    }
+
+    @Test
+    void providerThatListensLateIsNotDisplacedByItsSecondName() throws IOException, InterruptedException {
+        RegistryClient registry = connect(own(TestNodes.start(LONG_LEASES)));
+        registry.register("acme", address);
+        HttpCaller payments = own(HttpCaller.of(Caller.of(registry, ACME)));
+        assertThat(payments.awaitReady(PATIENCE)).isTrue();
+        assertAnswers(payments, LOST, Duration.ofSeconds(1));
+
+        registry.register("receipts", address);
+        serve("acme", port);
+
+        await().until(() -> pay(payments).equals("acme"));
+        assertAnswers(payments, "acme", Duration.ofMillis(500));
+    }
+
+    @Test
+    void namesThatAnyClientsRegisterWithinASecondShareTheirAddress() throws IOException, InterruptedException {
+        RegistryClient registry = connect(own(TestNodes.start(LONG_LEASES)));
+        // A generation is the time of a registration. The second one lies after the refusal, however slow this machine
+        // is.
+        long startMillis = Instant.now().plusSeconds(20).toEpochMilli();
+        advertise(registry, "acme", startMillis);
+        HttpCaller payments = own(HttpCaller.of(Caller.of(registry, ACME)));
+        assertThat(payments.awaitReady(PATIENCE)).isTrue();
+        assertThat(pay(payments)).isEqualTo(LOST);
+
+        advertise(registry, "receipts", startMillis + 900);
+        serve("acme", port);
+
+        await().until(() -> pay(payments).equals("acme"));
+        assertAnswers(payments, "acme", Duration.ofMillis(500));
+    }
+
+    private void advertise(RegistryClient registry, String name, long generation) {
+        Instance instance = Instance.of(new ServiceName(name), HostPort.parse(address));
+        registry.advertise(new RegisterRequest(
+                instance, List.of(), Optional.empty(), RegisterMode.REPLACE, OptionalLong.of(generation)));
     }
 
     @Test

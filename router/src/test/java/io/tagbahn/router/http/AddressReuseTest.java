@@ -50,11 +50,11 @@ final class AddressReuseTest {
             Router router = fixture.router(RouterConfig.defaults(), ProxyFixture.plain());
             await().until(() -> fixture.call(router, "acme", "POST", "1").body().equals("acme 1"));
             ProxyFixture.join(acme.close());
-            await().during(Duration.ofMillis(500))
+            await().during(Duration.ofSeconds(1))
                     .until(() -> fixture.call(router, "acme", "POST", "2").statusCode() >= 500);
 
             HttpServer refunds = serve(fixture, "refunds");
-            provider.register("refunds", "127.0.0.1:" + port);
+            fixture.registry.register("refunds", "127.0.0.1:" + port);
             assertThat(Stream.generate(() -> fixture.call(router, "acme", "POST", "3"))
                             .limit(20)
                             .map(HttpResponse::statusCode))

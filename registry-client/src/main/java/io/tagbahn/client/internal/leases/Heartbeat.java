@@ -39,6 +39,10 @@ public final class Heartbeat {
     private static final long PROBE_GENERATION = 0;
     private static final Duration INTERVAL_MIN = Duration.ofMillis(10);
     private static final Duration EARLY_RENEWAL = Duration.ofSeconds(2);
+
+    /** The registry assumes that services which register at one address within this time belong to one process. */
+    private static final Duration STARTED_TOGETHER = Duration.ofSeconds(1);
+
     private static final Logger log = LoggerFactory.getLogger(Heartbeat.class);
 
     private final RegistryCalls calls;
@@ -51,6 +55,7 @@ public final class Heartbeat {
 
     private Optional<Scheduler.Scheduled> next = Optional.empty();
     private long nextAtNanos;
+    private long confirmedAddressNanos;
     private int callsInFlight;
     private boolean failed;
     private boolean failing;
@@ -66,6 +71,7 @@ public final class Heartbeat {
         this.timing = timing;
         this.leases = leases;
         this.registrar = registrar;
+        this.confirmedAddressNanos = timing.nowNanos() - STARTED_TOGETHER.toNanos();
     }
 
     /** Ensures a heartbeat within the interval of a newly granted lease, even if the next one was due later. */
@@ -84,6 +90,31 @@ public final class Heartbeat {
                 dueSoon = false;
                 beatEarly();
             });
+        }
+    }
+
+    /**
+     * Renews the leases if a new registration has the address of an earlier one. Callers that were refused a connection there would otherwise
+     * conclude that the earlier instance has crashed, and that another service has taken its address. A client with more leases than fit
+     * into one call registers for other processes, and is exempt.
+     */
+    void confirmSharersOf(LeaseData added) {
+        if (leases.size() > LEASES_PER_CALL_MAX
+                || leases.all().stream()
+                        .flatMap(lease -> lease.accepted.stream())
+                        .noneMatch(earlier -> earlier.mayShareAddressWith(added)
+                                && Math.abs(added.generation() - earlier.generation())
+                                        >= STARTED_TOGETHER.toMillis())) {
+            return;
+        }
+        if (timing.nowNanos() - confirmedAddressNanos < STARTED_TOGETHER.toNanos()) {
+            beatSoon();
+        } else {
+            confirmedAddressNanos = timing.nowNanos();
+            beatEarly();
+            if (callsInFlight == 0) {
+                schedule(Duration.ZERO); // so that the registry has it as soon as the registration
+            }
         }
     }
 

@@ -16,6 +16,13 @@ record LeaseData(Instance instance, List<Tag> tags, long generation) {
         tags = TagsWithAxioms.copyOf(tags);
     }
 
+    boolean mayShareAddressWith(LeaseData other) {
+        return instance.host().equals(other.instance.host())
+                && (instance.port() == other.instance.port()
+                        || !instance.namedPorts().isEmpty()
+                        || !other.instance.namedPorts().isEmpty());
+    }
+
     /** Returns whether the tags of both leave out the same axioms, or none. */
     boolean hasAxiomsOf(LeaseData other) {
         return TagsWithAxioms.documentOf(tags).equals(TagsWithAxioms.documentOf(other.tags));

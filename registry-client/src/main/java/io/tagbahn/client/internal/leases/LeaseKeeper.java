@@ -73,7 +73,7 @@ public final class LeaseKeeper {
         lease.await(lease.wanted.generation(), lease.firstResponse());
         leases.add(lease);
         counters.observers.forEach(observer -> observer.opened(namespace(), lease.handle));
-        timing.post(() -> registrar.send(lease));
+        timing.post(() -> registrar.start(lease));
         return lease.handle;
     }
 

@@ -112,6 +112,12 @@ final class Registrar {
 
     // ------------------------------------------------------------ registering
 
+    /** Sends a new registration. */
+    void start(LeaseState lease) {
+        heartbeat.confirmSharersOf(lease.wanted);
+        send(lease);
+    }
+
     /** Sends the newest data, unless a call is in flight or the registration has ended. */
     void send(LeaseState lease) {
         lease.cancelRetry();
