@@ -12,6 +12,7 @@ import io.tagbahn.client.internal.inference.QueryReports.Selected;
 import io.tagbahn.client.internal.inference.RegistryIndex;
 import io.tagbahn.client.internal.runtime.ClientRuntime;
 import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.SharedLookups;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.ListedInstance;
@@ -53,7 +54,8 @@ import java.util.concurrent.CompletionStage;
  * <p>Compiling ontologies needs Jena on the class path. The tags are listed once, and each later query reads only their changes. A query thus sees
  * every registration that was acknowledged before it, unless you set {@code inference.tagsMaxAge}. If changed ontologies or facts take more than
  * half a second to process, results come from the last conclusions and are marked stale. Matching runs on the thread {@code
- * tagbahn-client-inference}. Thread-safe; keep one index for all queries.
+ * tagbahn-client-inference}. In a burst, equal queries share their work, and the others wait for their turn within {@code inference.timeout}.
+ * Thread-safe; keep one index for all queries.
  */
 public final class SemanticIndex {
 
@@ -64,6 +66,7 @@ public final class SemanticIndex {
     private final OntologySource ontologies;
     private final QueryReports reports;
     private final RegistryIndex lookups;
+    private final SharedLookups shared;
 
     private SemanticIndex(ClientRuntime client, OntologySource ontologies) {
         this.client = client;
@@ -71,6 +74,7 @@ public final class SemanticIndex {
         this.reports = new QueryReports(client, ontologies);
         NamespaceTags tags = new NamespaceTags(reports.reader(), ontologies, new OwnerThread(client.inference()));
         this.lookups = new RegistryIndex(reports.reader(), ontologies, tags, client.newCache());
+        this.shared = new SharedLookups(client.polling().timing());
     }
 
     /** Creates an index over the given ontologies. Compiling them takes from milliseconds to a second. */
@@ -199,6 +203,10 @@ public final class SemanticIndex {
     }
 
     private CompletableFuture<SemanticAnswer> answer(HostQuery query) {
+        return shared.lookup(query, () -> answerAndReport(query));
+    }
+
+    private CompletableFuture<SemanticAnswer> answerAndReport(HostQuery query) {
         reports.used(query, Optional::empty);
         Lag lag = new Lag();
         return client.whileOpen(() -> lookups.answer(query, lag)).whenComplete((answer, error) -> {

@@ -7,10 +7,12 @@ import io.tagbahn.client.internal.transport.NodeAffinity;
 import io.tagbahn.client.internal.transport.NodeCall;
 import io.tagbahn.client.internal.transport.OntologyBudget;
 import io.tagbahn.client.internal.transport.RegistryNode;
+import io.tagbahn.client.internal.transport.SharedLookups;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.OntologyDocument;
 import io.tagbahn.model.OntologyInfo;
@@ -57,6 +59,7 @@ public final class OntologyMirror implements OntologySource {
     private record Parsed(Ontology ontology, long bytes) {}
 
     private final ClientContext runtime;
+    private final SharedLookups statusReads;
 
     private final Optional<Reasoning> reasoning;
     private final String identity;
@@ -91,6 +94,7 @@ public final class OntologyMirror implements OntologySource {
 
     public OntologyMirror(ClientContext runtime, Optional<Reasoning> reasoning) {
         this.runtime = runtime;
+        this.statusReads = new SharedLookups(runtime.polling().timing());
         this.compiler = runtime.workers(
                 ClientContext.Job.ONTOLOGIES,
                 new ThreadPoolExecutor(
@@ -117,17 +121,21 @@ public final class OntologyMirror implements OntologySource {
 
     @Override
     public CompletableFuture<Compiled> current() {
-        return runtime.calls().read(RegistryNode::status).thenCompose(status -> updateTo(status.ontologyVersion()));
+        return readStatus().thenCompose(status -> updateTo(status.ontologyVersion()));
     }
 
     @Override
     public CompletableFuture<Compiled> recent(Lag lag) {
-        return runtime.calls().read(RegistryNode::status).thenCompose(status -> {
+        return readStatus().thenCompose(status -> {
             CompletableFuture<Compiled> compiled = updateTo(status.ontologyVersion());
             return compiled.isDone()
                     ? compiled
                     : backlog.orElseThrow().await(compiled, lag).thenApply(done -> latest);
         });
+    }
+
+    private CompletableFuture<NodeStatus> readStatus() {
+        return statusReads.lookup(NodeStatus.class, () -> runtime.calls().read(RegistryNode::status));
     }
 
     @Override

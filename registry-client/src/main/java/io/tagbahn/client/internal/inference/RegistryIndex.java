@@ -32,6 +32,7 @@ public final class RegistryIndex {
     private final OntologySource ontologies;
     private final DiscoveryCache cache;
     private final NamespaceIndex own;
+    private final LookupQueue queue;
     private final Map<Namespace, NamespaceIndex> fallbacks = new ConcurrentHashMap<>();
 
     public RegistryIndex(ClientContext runtime, OntologySource ontologies, NamespaceTags tags, DiscoveryCache cache) {
@@ -39,6 +40,7 @@ public final class RegistryIndex {
         this.ontologies = ontologies;
         this.cache = cache;
         this.own = new NamespaceIndex(tags);
+        this.queue = new LookupQueue(tags.thread(), runtime.timer(), LookupQueue.PENDING_MAX);
     }
 
     /** Completes when the ontologies are compiled and a reasoner has ended its first run. Fails if that run does. */
@@ -110,7 +112,8 @@ public final class RegistryIndex {
         CatalogMirror entries = own.tags().entries();
         Optional<CompletableFuture<Void>> tagsRead =
                 last.isDelegated() ? Optional.empty() : Optional.of(entries.refresh());
-        CompletableFuture<Inferred> answer = compiled.thenCompose(known -> {
+        // A lookup takes its turn only after the check of the version, so that an outage fails all of them at once.
+        CompletableFuture<Inferred> answer = compiled.thenCompose(known -> queue.run(query, deadline, () -> {
             if (known.isDelegated() && query instanceof MatchQuery match) {
                 return askRegistry(match, deadline);
             }
@@ -119,7 +122,7 @@ public final class RegistryIndex {
             return own.answer(query, tagsRead.orElseGet(entries::refresh), deadline, lag)
                     .thenCompose(found -> orFallback(found, query, closure, deadline, lag))
                     .thenApply(found -> Fallbacks.checkUnambiguous(found, query, closure));
-        });
+        }));
         return deadline.limit(
                 answer.thenCompose(found -> runtime.calls().restarts().checked().thenApply(done -> found)),
                 runtime.timer());

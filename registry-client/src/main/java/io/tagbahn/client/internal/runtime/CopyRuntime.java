@@ -5,6 +5,7 @@ import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
 import io.tagbahn.client.internal.inference.Lag;
 import io.tagbahn.client.internal.inference.LiveQuery;
+import io.tagbahn.client.internal.inference.LookupQueue;
 import io.tagbahn.client.internal.inference.NamespaceTags;
 import io.tagbahn.client.internal.inference.NewValues;
 import io.tagbahn.client.internal.inference.OntologySource;
@@ -48,8 +49,8 @@ public final class CopyRuntime implements CopyEngine {
 
     private static final Logger log = LoggerFactory.getLogger(CopyRuntime.class);
 
-    /** Queue capacity of the thread: a few tasks per query and per namespace. */
-    private static final int WAITING_MAX = 10 * QueryCache.LIVE_QUERIES_MAX;
+    /** Queue capacity of the thread: a few tasks per query and per namespace, and one per pending lookup. */
+    private static final int WAITING_MAX = 10 * QueryCache.LIVE_QUERIES_MAX + LookupQueue.PENDING_MAX;
 
     /** How often a followed query counts as asked, so that it stays in the record of callers. */
     private static final Duration FOLLOWER_USE_INTERVAL = Duration.ofSeconds(10);

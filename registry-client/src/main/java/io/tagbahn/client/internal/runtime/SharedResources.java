@@ -9,6 +9,7 @@ import io.tagbahn.client.internal.cache.DiscoveryCacheFile;
 import io.tagbahn.client.internal.cache.DiscoveryCacheWriter;
 import io.tagbahn.client.internal.cache.MissingHosts;
 import io.tagbahn.client.internal.hosts.RefusedHosts;
+import io.tagbahn.client.internal.inference.LookupQueue;
 import io.tagbahn.client.internal.transport.ClientCounters;
 import io.tagbahn.client.internal.transport.HostBudget;
 import io.tagbahn.client.internal.transport.NodeListRefresher;
@@ -53,8 +54,6 @@ import java.util.random.RandomGenerator;
 public final class SharedResources implements AutoCloseable {
 
     static final String NAME = "tagbahn-client";
-    /** Queries that may wait for the inference thread. Further queries are rejected. */
-    private static final int INFERENCES_WAITING_MAX = 1_000;
 
     /** Larger cache files are neither read nor written. */
     private static final long CACHE_FILE_BYTES_MAX = 512L << 20;
@@ -214,7 +213,7 @@ public final class SharedResources implements AutoCloseable {
                 1,
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(INFERENCES_WAITING_MAX),
+                new LinkedBlockingQueue<>(LookupQueue.PENDING_MAX),
                 Threads.daemon(NAME + "-inference"));
         executor.allowCoreThreadTimeOut(true);
         return executor;

@@ -144,11 +144,11 @@ final class CallDispatcher {
         return attempts.result;
     }
 
-    /** Sends a lookup, unless it can share the call of an equal one. */
+    /** Sends a lookup, unless it can share the call of an equal one with the same token, because tokens may see different instances. */
     <T> CompletableFuture<T> sendShared(LookupQuery<T> query, Call<T> call) {
         return call.contexts()
                 .next(call.timeout())
-                .thenCompose(baseContext -> sharedLookups.lookup(query, baseContext.token(), () -> {
+                .thenCompose(baseContext -> sharedLookups.lookup(List.of(query, baseContext.token()), () -> {
                     Attempts<T> attempts = new Attempts<>(call);
                     attempts.start(baseContext);
                     return attempts.result;

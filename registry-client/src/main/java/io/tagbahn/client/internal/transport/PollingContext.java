@@ -24,6 +24,10 @@ public record PollingContext(
 
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
 
+    public Timing timing() {
+        return new Timing(timer, nanos, random);
+    }
+
     /** Returns the delay before the next poll, given the time of the last response. */
     public Duration pauseSince(long respondedNanos) {
         long left = PAUSE.toNanos() - (nanos.getAsLong() - respondedNanos);

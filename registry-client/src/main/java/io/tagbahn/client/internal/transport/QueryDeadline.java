@@ -17,11 +17,18 @@ public final class QueryDeadline {
     private final LongSupplier nanos;
     private final long callNanosMax;
     private final long endsAtNanos;
+    private final long lastTenthNanos;
 
     public QueryDeadline(LongSupplier nanos, InferenceConfig config) {
         this.nanos = nanos;
         this.callNanosMax = config.callTimeout().toNanos();
         this.endsAtNanos = nanos.getAsLong() + config.timeout().toNanos();
+        this.lastTenthNanos = config.timeout().toNanos() / 10;
+    }
+
+    /** Returns whether less than a tenth of the time is left. */
+    public boolean isNear() {
+        return endsAtNanos - nanos.getAsLong() < lastTenthNanos;
     }
 
     /** Returns the timeout of the next call. After the deadline it is 1 ns, so that the call fails. */

@@ -4,7 +4,6 @@ package io.tagbahn.client.internal.transport;
 import io.tagbahn.concurrent.Futures;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,7 +16,7 @@ import java.util.function.Supplier;
  * <p>A lookup joins only a call that has not been sent yet. The response to an earlier call could lack a write that the
  * application has just made.
  */
-final class SharedLookups {
+public final class SharedLookups {
 
     /** With fewer calls in flight, sharing would add latency and save little. */
     static final int UNSHARED_MAX = 64;
@@ -25,25 +24,21 @@ final class SharedLookups {
     /** A shared call is sent when the previous equal call has ended, but no later than this. */
     private static final Duration WAIT_MAX = Duration.ofMillis(10);
 
-    /** Identifies equal lookups. It includes the token, because tokens may see different instances. */
-    private record Key(LookupQuery<?> query, Optional<String> token) {}
-
     private final Timing timing;
     private final AtomicInteger inFlight = new AtomicInteger();
-    private final Map<Key, CompletionStage<?>> sent = new ConcurrentHashMap<>();
-    private final Map<Key, CompletableFuture<?>> unsent = new ConcurrentHashMap<>();
+    private final Map<Object, CompletionStage<?>> sent = new ConcurrentHashMap<>();
+    private final Map<Object, CompletableFuture<?>> unsent = new ConcurrentHashMap<>();
 
-    SharedLookups(Timing timing) {
+    public SharedLookups(Timing timing) {
         this.timing = timing;
     }
 
-    /** Makes the call, or returns the result of an equal one. */
-    @SuppressWarnings("unchecked") // a call has the result type of its query
-    <A> CompletableFuture<A> lookup(LookupQuery<A> query, Optional<String> token, Supplier<CompletableFuture<A>> call) {
+    /** Makes the call, or returns the result of one with an equal key. Cancelling the future affects no other lookup. */
+    @SuppressWarnings("unchecked") // the key determines the result's type
+    public <A> CompletableFuture<A> lookup(Object key, Supplier<CompletableFuture<A>> call) {
         if (inFlight.get() < UNSHARED_MAX) {
             return callAndCount(call);
         }
-        Key key = new Key(query, token);
         CompletionStage<?> previous = sent.get(key);
         if (previous == null) {
             return send(key, call).toCompletableFuture();
@@ -63,7 +58,7 @@ final class SharedLookups {
         return shared.copy();
     }
 
-    private <A> CompletionStage<A> send(Key key, Supplier<CompletableFuture<A>> call) {
+    private <A> CompletionStage<A> send(Object key, Supplier<CompletableFuture<A>> call) {
         CompletionStage<A> stage = callAndCount(call);
         sent.put(key, stage);
         stage.whenComplete((result, error) -> sent.remove(key, stage));
