@@ -82,7 +82,7 @@ final class ReadAhead implements BodySubscriber<InputStream> {
 
     private InputStream afterStart(InputStream opened) {
         return new SequenceInputStream(new ByteArrayInputStream(start.toByteArray()), opened) {
-            /** Unlike the inherited method, this is safe while another thread reads. */
+            // Unlike the inherited method, this is safe while another thread reads.
             @Override
             public void close() throws IOException {
                 opened.close();

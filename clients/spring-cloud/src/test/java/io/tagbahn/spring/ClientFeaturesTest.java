@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
@@ -35,6 +36,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
@@ -367,7 +369,24 @@ class ClientFeaturesTest {
 
     @Test
     void webClientFailsOverWhileTheCommonPoolIsBlocked() throws InterruptedException {
-        WebClient client = webClient().build();
+        AtomicInteger requests = new AtomicInteger();
+        HttpHandler dropsTheFirst = exchange -> {
+            if (requests.incrementAndGet() == 1) {
+                exchange.close();
+            } else {
+                TravelSupplier.respond(exchange, 200, "stored".getBytes(UTF_8));
+            }
+        };
+        acme.handleWith(dropsTheFirst);
+        zoe.handleWith(dropsTheFirst);
+        SparqlSelector anyone = SparqlSelector.parse("SELECT ?provider { ?provider <" + TRAVEL + "name> [] }");
+        Mono<String> call = webClient()
+                .build()
+                .put()
+                .uri(QUOTE)
+                .attribute(TagbahnCalls.SELECTOR, anyone)
+                .retrieve()
+                .bodyToMono(String.class);
         int workers = ForkJoinPool.getCommonPoolParallelism();
         CountDownLatch blocked = new CountDownLatch(workers);
         Semaphore released = new Semaphore(0);
@@ -379,14 +398,8 @@ class ClientFeaturesTest {
                 });
             }
             blocked.await();
-            acme.kill();
 
-            assertThat(client.get()
-                            .uri(QUOTE)
-                            .retrieve()
-                            .bodyToMono(String.class)
-                            .block(PATIENT))
-                    .isEqualTo("zoe");
+            assertThat(call.block(PATIENT)).isEqualTo("stored");
         } finally {
             released.release(workers);
         }

@@ -5,7 +5,9 @@ import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.tagbahn.client.calls.CallFailed;
@@ -456,11 +458,11 @@ final class HttpCallerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"127.0.0.1", "localhost"})
-    void blockedCommonPoolLosesNoCall(String refusing) throws Exception {
+    @CsvSource({"127.0.0.1, false", "localhost, false", "127.0.0.1, true"})
+    void blockedCommonPoolLosesNoCall(String refusing, boolean drops) throws Exception {
         hosts.add(Instance.of(new ServiceName("books"), HostPort.parse(refusing + ":" + FreePorts.next()))
                 .withLocality(TestingHosts.zone("near")));
-        HttpCaller caller = callerOf(responding(429, ""), responding(200, "ok"));
+        HttpCaller caller = callerOf(drops ? HttpExchange::close : responding(429, ""), responding(200, "ok"));
         int workers = ForkJoinPool.getCommonPoolParallelism();
         CountDownLatch blocked = new CountDownLatch(workers);
         Semaphore released = new Semaphore(0);
@@ -477,7 +479,8 @@ final class HttpCallerTest {
 
             assertThat(response.body()).isEqualTo("ok");
             assertThat(response.uri()).hasPort(hosts.get(hosts.size() - 1).port());
-            assertThat(response.previousResponse()).isEmpty();
+            assertThat(assertTimeoutPreemptively(PATIENCE, response::previousResponse))
+                    .isEmpty();
         } finally {
             released.release(workers);
         }
