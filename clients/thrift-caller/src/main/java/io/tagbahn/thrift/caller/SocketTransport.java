@@ -34,6 +34,8 @@ final class SocketTransport extends TEndpointTransport {
     private InputStream in = InputStream.nullInputStream();
     private OutputStream out = OutputStream.nullOutputStream();
     private boolean hasFailed;
+    /** Apart from libthrift's own count, against which older versions would check a frame's contents a second time. */
+    private long responseBytes;
 
     SocketTransport() throws IOException, TTransportException {
         super(new TConfiguration());
@@ -104,7 +106,10 @@ final class SocketTransport extends TEndpointTransport {
             count = Math.min(length, input.remaining());
             input.get(bytes, offset, count);
         }
-        countConsumedMessageBytes(count);
+        responseBytes += count;
+        if (responseBytes > getMaxMessageSize()) {
+            throw failed(new IOException("the response has more than " + getMaxMessageSize() + " bytes"));
+        }
         return count;
     }
 
@@ -135,6 +140,7 @@ final class SocketTransport extends TEndpointTransport {
     @Override
     public void flush() throws TTransportException {
         resetConsumedMessageSize(-1);
+        responseBytes = 0;
         if (output.position() > 0) {
             send(output.array(), 0, output.position());
             output.clear();

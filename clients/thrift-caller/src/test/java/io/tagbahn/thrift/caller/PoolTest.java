@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.client.calls.BulkheadConfig;
 import io.tagbahn.client.calls.CallRejected;
 import io.tagbahn.client.calls.CallerConfig;
 import io.tagbahn.ledger.NewerLedger;
@@ -19,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
+import javax.net.ServerSocketFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +41,15 @@ class PoolTest extends Ledgers {
         assertThat(executed()).hasSize(threads).doesNotHaveDuplicates();
     }
 
+    @Test
+    void twoThousandVirtualThreadsShareFewConnections() throws Exception {
+        LedgerServer server = server("a");
+
+        callAtOnce(ledger(server.port()), 2_000, "slow");
+
+        assertThat(server.acceptedConnections()).isLessThan(500);
+    }
+
     /** If each caller had to wait until another's connection has been idle for long enough, they would run out of time. */
     @ParameterizedTest
     @ValueSource(strings = {"TSimpleServer", "TThreadPoolServer", "TThreadedServer"})
@@ -48,6 +59,15 @@ class PoolTest extends Ledgers {
                 process(Language.PYTHON, "a", 0, kind, "plain").port()));
 
         callAtOnce(ledger, 30, "slow");
+    }
+
+    @Test
+    void limitPerHostProtectsAServerThatDropsSurplusConnections() throws Exception {
+        LedgerServer server =
+                closing(new LedgerServer("a", 0, journal(), "plain", ServerSocketFactory.getDefault(), 8));
+        CallerConfig config = PATIENT.withBulkhead(BulkheadConfig.defaults().withPerHostMax(4));
+
+        callAtOnce(ledger(caller(config, server.port())), 40, "slow");
     }
 
     @Test

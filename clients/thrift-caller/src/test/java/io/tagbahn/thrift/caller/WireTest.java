@@ -166,7 +166,7 @@ class WireTest extends Ledgers {
         for (int i = 0; i < 3; i++) {
             echo(ledger, 9_000);
         }
-        assertThatThrownBy(() -> echo(ledger, 10_001))
+        assertThatThrownBy(() -> echo(ledger, 9_990))
                 .isInstanceOf(CallOutcomeUnknown.class)
                 .hasMessageContaining("10000");
         echo(ledger, 9_000);
