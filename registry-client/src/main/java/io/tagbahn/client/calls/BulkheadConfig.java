@@ -10,8 +10,8 @@ import java.time.Duration;
  * value outside its range causes an {@link IllegalArgumentException}.
  *
  * @param callsMax calls in flight, of which a selector's best providers leave a quarter to their backups; 1 to 100,000, default 256
- * @param waitingMax calls that may wait for a slot; further calls are rejected immediately; 0 to 100,000, default 256
- * @param waitMax how long a call may wait for a slot; 0 to 1 h, default 100 ms
+ * @param waitingMax calls that may wait for either limit; further calls take a backup or are rejected; 0 to 100,000, default 10,000
+ * @param waitMax how long a call may wait, though never for more than three quarters of its timeout; 0 to 1 h, default 1 h
  * @param perHostMax calls in flight per host; 1 to 100,000, default 64
  */
 public record BulkheadConfig(int callsMax, int waitingMax, Duration waitMax, int perHostMax) {
@@ -27,7 +27,7 @@ public record BulkheadConfig(int callsMax, int waitingMax, Duration waitMax, int
 
     /** Returns the defaults, which are listed with the record's components. */
     public static BulkheadConfig defaults() {
-        return new BulkheadConfig(256, 256, Duration.ofMillis(100), 64);
+        return new BulkheadConfig(256, 10_000, Limits.TIME_MAX, 64);
     }
 
     public BulkheadConfig withCallsMax(int newMax) {

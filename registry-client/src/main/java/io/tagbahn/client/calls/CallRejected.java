@@ -12,9 +12,9 @@ public final class CallRejected extends CallFailure {
 
     /** The mechanism that rejected the call. */
     public enum Reason {
-        /** The concurrency limit is reached, and the queue is full or the wait timed out. */
+        /** A concurrency limit is reached, and the queue is full, the hosts are silent, or the call has waited too long. */
         BULKHEAD,
-        /** Every remaining host has an open circuit breaker or is at its concurrency limit. */
+        /** Every remaining host has an open circuit breaker, or has asked for a pause. */
         BREAKER,
         /** The hosts are rejecting so many calls that this one would probably be rejected too. */
         THROTTLE,

@@ -3,7 +3,7 @@ package io.tagbahn.client.calls;
 
 import io.tagbahn.annotation.Internal;
 
-/** The deadline passed before the call was sent. No host received it. */
+/** The deadline passed before the call was sent, or its hosts were not selected in time. No host received it. */
 public final class DeadlineExceeded extends CallFailure {
 
     /** @hidden */

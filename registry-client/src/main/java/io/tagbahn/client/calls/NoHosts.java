@@ -3,7 +3,7 @@ package io.tagbahn.client.calls;
 
 import io.tagbahn.annotation.Internal;
 
-/** The target has no available host, or the first host list did not arrive within the deadline. */
+/** No available host qualifies for the call. */
 public final class NoHosts extends CallFailure {
 
     /** @hidden */

@@ -18,7 +18,7 @@ final class CallerConfigTest {
                         Duration.ofSeconds(1),
                         Optional.empty(),
                         new RetryConfig(3, Duration.ofMillis(10), Duration.ofSeconds(1), 0.2, 10),
-                        Optional.of(new BulkheadConfig(256, 256, Duration.ofMillis(100), 64)),
+                        Optional.of(new BulkheadConfig(256, 10_000, Duration.ofHours(1), 64)),
                         Optional.of(new BreakerConfig(
                                 0.5,
                                 20,

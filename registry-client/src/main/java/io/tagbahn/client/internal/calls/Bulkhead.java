@@ -1,84 +1,298 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.calls;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import io.tagbahn.client.calls.BulkheadConfig;
+import io.tagbahn.client.resilience.PeakEwma;
+import io.tagbahn.concurrent.Scheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Limits concurrent calls with a fixed number of slots and a bounded FIFO queue. */
+/**
+ * Limits the calls in flight, in all and at each host. One bounded queue holds the calls that wait for either limit, oldest first. A call
+ * that waits for a host holds no slot, and delays no call to other hosts. Thread-safe: its lock also guards the places.
+ */
 final class Bulkhead {
 
+    private static final Duration PEAK_DECAY = Duration.ofSeconds(5);
+    /** A waiting call keeps this multiple of the peak duration of calls for its attempts. */
+    private static final double RESERVE_TIMES = 3;
+
     private final int slots;
+    private final int perHostMax;
     private final int waitingMax;
+    private final long waitMaxNanos;
+    private final Scheduler timer;
+    private final LongSupplier nanos;
 
-    @GuardedBy("this")
-    private int free;
+    /** The waiting calls by what they wait for, so that only the first of each lane needs a check. */
+    private final Map<Object, NavigableSet<Place>> lanes = new HashMap<>();
 
-    @GuardedBy("this")
-    private final Deque<CompletableFuture<Void>> waiting = new ArrayDeque<>();
+    private volatile int free;
+    private int waiting;
+    private long arrivals;
+    private boolean isClosed;
+    /** How long calls hold a slot while others wait. */
+    private PeakEwma peak;
+    /** Whether no call has ended in time since one took a slot at {@link #quietSinceNanos}. */
+    private boolean isQuiet;
 
-    Bulkhead(int slots, int waitingMax) {
-        this.slots = slots;
+    private long quietSinceNanos;
+
+    /** @param config empty for no limits */
+    Bulkhead(Optional<BulkheadConfig> config, Scheduler timer, LongSupplier nanos) {
+        this.slots = config.map(BulkheadConfig::callsMax).orElse(Integer.MAX_VALUE);
+        this.perHostMax = config.map(BulkheadConfig::perHostMax).orElse(Integer.MAX_VALUE);
+        this.waitingMax = config.map(BulkheadConfig::waitingMax).orElse(0);
+        this.waitMaxNanos = config.map(each -> each.waitMax().toNanos()).orElse(0L);
+        this.timer = timer;
+        this.nanos = nanos;
         this.free = slots;
-        this.waitingMax = waitingMax;
+        this.peak = new PeakEwma(0, nanos.getAsLong());
     }
 
-    /** Returns a future that completes when a slot is granted, or empty if the queue is full. */
-    synchronized Optional<CompletableFuture<Void>> enter() {
-        if (free > 0) {
-            free--;
-            return Optional.of(CompletableFuture.completedFuture(null));
-        }
-        if (waiting.size() >= waitingMax) {
-            return Optional.empty();
-        }
-        CompletableFuture<Void> slot = new CompletableFuture<>();
-        waiting.add(slot);
-        return Optional.of(slot);
+    boolean hasRoom(TrackedHost host) {
+        return host.load() < perHostMax;
     }
 
     /** Returns whether calls have reached the last quarter of the slots. */
-    synchronized boolean isCrowded() {
-        return slots - free > shareAfter(0);
+    boolean isCrowded() {
+        return free < slots / 4;
     }
 
-    /** Returns how many slots a provider with a backup may use: three quarters of those that the better providers have not taken. */
-    int shareAfter(int taken) {
-        int left = slots - taken;
-        return left - left / 4;
+    /** Returns whether the hosts of a priority that has a backup use three quarters of the slots that the better hosts have left. */
+    boolean hasUsedItsShare(HostSet hosts, int priority) {
+        int left = slots;
+        for (int better = 0; better < priority; better++) {
+            left -= hosts.at(better).load();
+        }
+        return priority < hosts.backups().size() && hosts.at(priority).load() >= left - left / 4;
     }
 
-    /** Stops waiting. Returns false if the slot was already granted; it must then be released. */
-    @SuppressWarnings("ReferenceEquality") // compares identities
-    synchronized boolean abandon(CompletableFuture<Void> slot) {
-        return waiting.removeIf(each -> each == slot);
+    /** Lets all waiting calls go on regardless of the limits, so that they fail promptly. */
+    void close() {
+        change(() -> isClosed = true);
     }
 
-    /** Releases a slot, handing it to the next waiter if there is one. */
-    void leave() {
-        CompletableFuture<Void> next;
+    /** Applies a change, and then resumes the calls that can go on. They may run application code, so that happens without the lock. */
+    private void change(Runnable change) {
+        List<Runnable> resumed = List.of();
         synchronized (this) {
-            next = waiting.poll();
-            if (next == null) {
-                free++;
+            change.run();
+            while (waiting > 0 && (free > 0 || isClosed)) {
+                long now = nanos.getAsLong();
+                Optional<Place> oldest = lanes.values().stream()
+                        .map(NavigableSet::first)
+                        .filter(place -> place.blockedNanos(now) <= 0)
+                        .min(Place.BY_ARRIVAL);
+                if (oldest.isEmpty()) {
+                    break;
+                }
+                resumed = resumed.isEmpty() ? new ArrayList<>() : resumed;
+                resumed.add(oldest.get().resume(now));
             }
         }
-        if (next != null) {
-            next.complete(null);
-        }
+        resumed.forEach(Runnable::run);
     }
 
-    /** Admits all waiters regardless of the limit. Used on close, so that they fail promptly. */
-    void admitAll() {
-        List<CompletableFuture<Void>> all;
-        synchronized (this) {
-            all = List.copyOf(waiting);
-            waiting.clear();
-            free -= all.size();
+    /** @param hosts null if the call waits only for a slot */
+    private record Wait(Object lane, @Nullable HostWait hosts, Runnable onResume, Runnable onRefusal) {}
+
+    /** One call's slot, or its place in the queue. */
+    final class Place {
+
+        private static final Comparator<Place> BY_ARRIVAL = Comparator.comparingLong(place -> place.arrival);
+
+        private final long deadlineNanos;
+        /** The order in which the calls first had to wait, or 0 if this one has not. */
+        private long arrival;
+
+        private long waitedFromNanos;
+        private boolean hasSlot;
+        private long slotFromNanos;
+        private boolean isEnded;
+        private @Nullable Wait wait;
+        private Scheduler.Scheduled review = () -> {};
+        /** The host at which a resumed call has room, so that newer calls do not take it before the call's thread runs. */
+        private volatile @Nullable TrackedHost reserved;
+
+        Place(long deadlineNanos) {
+            this.deadlineNanos = deadlineNanos;
         }
-        all.forEach(slot -> slot.complete(null));
+
+        /** Takes a slot if one is free. */
+        boolean enter() {
+            synchronized (Bulkhead.this) {
+                if (free > 0 && !isEnded) {
+                    takeSlot(nanos.getAsLong());
+                }
+                return hasSlot;
+            }
+        }
+
+        /** Returns what the call would wait for, if none of these hosts had room. */
+        HostWait demand(Supplier<HostSet> hosts, List<TrackedHost> tried, Failover failover, boolean isPatient) {
+            long now = nanos.getAsLong();
+            long fromNanos = arrival == 0 ? now : waitedFromNanos;
+            long quarterNanos = (deadlineNanos - fromNanos) / 4;
+            long patienceNanos = isPatient && waitingMax > 0 ? Math.min(quarterNanos, waitMaxNanos) : 0;
+            return new HostWait(
+                    hosts, tried, failover, arrival > 0, fromNanos, quarterNanos, now - fromNanos < patienceNanos ? patienceNanos : 0);
+        }
+
+        /**
+         * Gives up the call's slot and joins the queue, unless that is full. One of the two actions ends the wait, on any thread.
+         *
+         * @param hosts null to wait only for a slot
+         */
+        boolean await(@Nullable HostWait hosts, Runnable onResume, Runnable onRefusal) {
+            Wait next = new Wait(hosts == null ? Bulkhead.this : hosts.lane(), hosts, onResume, onRefusal);
+            synchronized (Bulkhead.this) {
+                if (waiting >= waitingMax || isEnded) {
+                    return false;
+                } else if (arrival == 0) {
+                    arrival = ++arrivals;
+                    waitedFromNanos = nanos.getAsLong();
+                }
+                releaseSlot(/* isProgress= */ true);
+                wait = next;
+                waiting++;
+                lanes.computeIfAbsent(next.lane(), _ -> new TreeSet<>(BY_ARRIVAL))
+                        .add(this);
+            }
+            review();
+            return true;
+        }
+
+        /** Ends a wait that has lost its reason or its prospect, or else schedules the next check. */
+        private void review() {
+            List<Runnable> ending = new ArrayList<>(1);
+            change(() -> {});
+            synchronized (Bulkhead.this) {
+                Wait current = wait;
+                if (current == null) {
+                    return;
+                }
+                long now = nanos.getAsLong();
+                long blockedNanos = blockedNanos(now);
+                long quarterNanos = (deadlineNanos - waitedFromNanos) / 4;
+                long slotsSilentNanos = isQuiet ? now - quietSinceNanos : 0;
+                // Under a lasting overload, calls would otherwise be sent with too little time left, and all would time out.
+                long reserveNanos = Math.clamp(
+                        (long) (RESERVE_TIMES * peak.now(now, PEAK_DECAY)), quarterNanos, 3 * quarterNanos);
+                long leftNanos = Math.min(
+                        Math.min(deadlineNanos - reserveNanos - now, waitedFromNanos + waitMaxNanos - now),
+                        blockedNanos > 0 ? blockedNanos : quarterNanos - slotsSilentNanos);
+                if (blockedNanos <= 0 && (free > 0 || isClosed)) {
+                    ending.add(resume(now));
+                } else if (leftNanos <= 0) {
+                    leaveQueue();
+                    ending.add(current.onRefusal());
+                } else {
+                    review = timer.after(Duration.ofNanos(leftNanos), this::review);
+                }
+            }
+            ending.forEach(Runnable::run);
+        }
+
+        private long blockedNanos(long now) {
+            HostWait hosts = wait == null || isClosed ? null : wait.hosts();
+            return hosts == null ? 0 : hosts.check(Bulkhead.this, now).blockedNanos();
+        }
+
+        private Runnable resume(long now) {
+            Wait ended = leaveQueue();
+            TrackedHost room = ended.hosts() == null ? null : ended.hosts().check(Bulkhead.this, now).room();
+            if (room != null) {
+                room.reserve(1);
+            }
+            reserved = room;
+            takeSlot(now);
+            return ended.onResume();
+        }
+
+        private Wait leaveQueue() {
+            Wait ended = Objects.requireNonNull(wait);
+            wait = null;
+            waiting--;
+            review.cancel();
+            lanes.computeIfPresent(ended.lane(), (_, lane) -> lane.remove(this) && lane.isEmpty() ? null : lane);
+            return ended;
+        }
+
+        /** Chooses a host, which may use the room that was reserved for the call. */
+        <T> T choose(Supplier<T> choice) {
+            if (reserved == null) {
+                return choice.get();
+            }
+            try {
+                synchronized (Bulkhead.this) {
+                    unreserve();
+                    return choice.get();
+                }
+            } finally {
+                hostHasRoom(); // the call may have taken another host
+            }
+        }
+
+        private void unreserve() {
+            TrackedHost host = reserved;
+            reserved = null;
+            if (host != null) {
+                host.reserve(-1);
+            }
+        }
+
+        /** Passes the room of an attempt that has ended on to the waiting calls. */
+        void hostHasRoom() {
+            change(() -> {});
+        }
+
+        /**
+         * Gives up all that the call holds.
+         *
+         * @param isFinal whether the call has ended
+         * @param isProgress false if the call has timed out or was abandoned
+         */
+        void leave(boolean isFinal, boolean isProgress) {
+            change(() -> {
+                isEnded |= isFinal;
+                unreserve();
+                releaseSlot(isProgress);
+                if (wait != null) {
+                    leaveQueue();
+                }
+            });
+        }
+
+        private void takeSlot(long now) {
+            quietSinceNanos = isQuiet && free < slots ? quietSinceNanos : now;
+            isQuiet = true;
+            hasSlot = true;
+            slotFromNanos = now;
+            free--;
+        }
+
+        private void releaseSlot(boolean isProgress) {
+            if (hasSlot) {
+                hasSlot = false;
+                free++;
+                isQuiet &= !isProgress;
+                if (waiting > 0) {
+                    long now = nanos.getAsLong();
+                    peak = peak.with(now - slotFromNanos, now, PEAK_DECAY);
+                }
+            }
+        }
     }
 }

@@ -10,9 +10,11 @@ import io.tagbahn.client.internal.calls.TrackedHost.Outcome;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Overloaded;
+import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,7 @@ final class CallAttempt<T> {
     private volatile boolean isStarted;
     private volatile boolean isStreaming;
     private volatile boolean isGivenUp;
+    private volatile boolean isInterrupted;
     private volatile boolean ranOutOfTime;
     /** Whether the attempt has ended without an answer, and not because of a bug in the application. */
     private volatile boolean isLost;
@@ -90,11 +93,12 @@ final class CallAttempt<T> {
         CompletionStage<T> made;
         try {
             made = Objects.requireNonNull(function.on(host), "the call function returned null instead of a stage");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            failed(e);
-            return;
         } catch (Exception e) {
+            // A socket on a virtual thread, and many clients, report an interrupt as an I/O error.
+            if (!(e instanceof ExecutionException) && Causes.include(e, InterruptedException.class)) {
+                Thread.currentThread().interrupt();
+            }
+            isInterrupted = Thread.currentThread().isInterrupted();
             failed(e);
             return;
         } catch (Error e) {
@@ -133,6 +137,10 @@ final class CallAttempt<T> {
     /** Returns whether the function has run. If not, what it knows about its last attempt concerns an earlier one. */
     boolean isStarted() {
         return isStarted;
+    }
+
+    boolean ranOutOfTime() {
+        return ranOutOfTime;
     }
 
     private void assumeConnection() {
@@ -205,12 +213,16 @@ final class CallAttempt<T> {
     private void failed(Throwable error) {
         if (feedback.release()) {
             Throwable cause = Futures.cause(error);
+            if (isInterrupted && classify(cause) == FailureKind.HOST_FAILED) {
+                cause = new InterruptedException(Causes.describe(cause)).initCause(cause);
+            }
             listener.failed(recordFailure(cause, feedback.elapsedNanos() >= timeout.toNanos() * TIMED_OUT), cause);
         }
     }
 
     private FailureKind recordFailure(Throwable cause, boolean isOver) {
-        FailureKind classified = verify(classify(cause), cause);
+        FailureKind classified =
+                cause instanceof InterruptedException && isInterrupted ? FailureKind.CALLER_FAILED : verify(classify(cause), cause);
         if (FailedAttempts.isAbandonment(classified, cause)) {
             recordAbandoned();
             return classified;
@@ -220,7 +232,7 @@ final class CallAttempt<T> {
         FailureKind kind = dropped ? FailureKind.REJECTED : classified;
         Outcome outcome = switch (kind) {
             case NOT_SENT ->
-                function instanceof RelayedCall<T> relayed && relayed.wasDeclined()
+                isInterrupted || (function instanceof RelayedCall<T> relayed && relayed.wasDeclined())
                         ? Outcome.NOTHING
                         : Outcome.UNREACHABLE;
             case HOST_FAILED -> Outcome.HOST_FAILURE;

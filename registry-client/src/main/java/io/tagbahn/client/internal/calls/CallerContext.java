@@ -38,8 +38,7 @@ public record CallerContext(
         RefusedHosts refused,
         HostRoster roster,
         HostPicker picker,
-        Optional<Bulkhead> bulkhead,
-
+        Bulkhead bulkhead,
         Semaphore catchUpSlots,
         Optional<Throttles> throttles,
         RetryBudget budget,
@@ -79,7 +78,7 @@ public record CallerContext(
         CallerCounters counters = new CallerCounters(listener, callbacks);
         HostPool pool = new HostPool(config, nanos, counters);
         RetryConfig retry = config.retry();
-        Optional<Bulkhead> bulkhead = config.bulkhead().map(each -> new Bulkhead(each.callsMax(), each.waitingMax()));
+        Bulkhead bulkhead = new Bulkhead(config.bulkhead(), timer, nanos);
         return new CallerContext(
                 target,
                 config,

@@ -291,7 +291,7 @@ public final class CallerRuntime implements AutoCloseable {
         feed.close();
         context.roster().close();
         values.close();
-        context.bulkhead().ifPresent(Bulkhead::admitAll);
+        context.bulkhead().close();
         ended.complete(null);
     }
 }

@@ -17,6 +17,8 @@ import io.tagbahn.client.internal.config.Limits;
 import io.tagbahn.client.resilience.AdaptiveThrottle;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.semantics.ReasoningLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -25,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -62,8 +64,9 @@ final class GuardedCall<T> {
 
     private final List<TrackedHost> tried = new CopyOnWriteArrayList<>();
 
-    /** Frees the call's place in the bulkhead, or among the calls that wait for a copy. */
-    private final AtomicReference<Runnable> slot = new AtomicReference<>(() -> {});
+    private final Bulkhead.Place place;
+    /** Whether the call is one of those that wait for a copy. */
+    private final AtomicBoolean awaitsCopy = new AtomicBoolean();
 
     private volatile @Nullable CallAttempt<T> attempt;
     private volatile Optional<AdaptiveThrottle> throttle = Optional.empty();
@@ -78,6 +81,7 @@ final class GuardedCall<T> {
     private long lackedHostNanos;
 
     private boolean hasCaughtUp;
+    private boolean hasPassedThrottle;
     private int made;
     private int declined;
     private int prioritiesCounted;
@@ -110,6 +114,7 @@ final class GuardedCall<T> {
 
         this.deadlineNanos =
                 context.nanos().getAsLong() + Limits.usable(timeout).toNanos();
+        this.place = context.bulkhead().new Place(deadlineNanos);
     }
 
     CompletableFuture<T> start() {
@@ -139,53 +144,29 @@ final class GuardedCall<T> {
 
     // ------------------------------------------------------------ bulkhead
 
-    /** Exchanges the call's place for another. */
-    private void hold(Runnable release) {
-        Objects.requireNonNull(slot.getAndSet(release)).run();
-        if (result.isDone()) {
-            Objects.requireNonNull(slot.getAndSet(() -> {})).run();
+    private void enter(Runnable step) {
+        if (place.enter()) {
+            step.run();
+        } else if (!place.await(null, () -> executor.execute(step), this::giveUpWaiting)) {
+            refuseAsTooMany("are in flight, and the bulkhead's queue is full");
         }
     }
 
-    private void enter(Runnable step) {
-        if (context.bulkhead().isEmpty()) {
-            step.run();
-            return;
-        }
-        Bulkhead bulkhead = context.bulkhead().get();
-        Optional<CompletableFuture<Void>> place = bulkhead.enter();
-        if (place.isEmpty()) {
-            refuse(
-                    CallRejected.Reason.BULKHEAD,
-                    "too many calls to " + destination.target() + " are waiting; the bulkhead queue is full");
-            return;
-        }
-        CompletableFuture<Void> given = place.get();
-        hold(() -> {
-            if (!bulkhead.abandon(given)) {
-                bulkhead.leave();
-            }
-        });
-        if (given.isDone()) {
-            step.run();
-            return;
-        }
-        Duration wait = shorter(context.config().bulkhead().orElseThrow().waitMax(), left());
-        Scheduler.Scheduled over = timer.after(wait, () -> {
-            if (!given.isDone()) {
-                refuse(
-                        CallRejected.Reason.BULKHEAD,
-                        "too many calls to " + destination.target() + " are in flight; no bulkhead slot within "
-                                + wait.toMillis() + " ms");
-            }
-        });
-        CompletionStage<Void> entered = given;
-        entered.thenRunAsync(
-                () -> {
-                    over.cancel();
-                    step.run();
-                },
-                executor);
+    /** Returns whether the call waits for a host that is at its limit. */
+    private boolean awaitsRoom(HostWait wanted, HostSet hosts) {
+        long now = context.nanos().getAsLong();
+        // A call that is already waiting outlasts a pause of its hosts, but a new one does not join it.
+        return (wanted.isPatient() || wanted.hasWaited())
+                && hosts.anyMatch(host -> wanted.nanosFor(host, hosts, now) > 0)
+                && place.await(wanted, () -> executor.execute(this::retry), this::giveUpWaiting);
+    }
+
+    private void giveUpWaiting() {
+        executor.execute(() -> refuseAsTooMany("are in flight, and none has ended in time for this one"));
+    }
+
+    private void refuseAsTooMany(String state) {
+        refuse(CallRejected.Reason.BULKHEAD, "too many calls to " + destination.target() + ' ' + state);
     }
 
     // ------------------------------------------------------------ host selection
@@ -228,8 +209,7 @@ final class GuardedCall<T> {
                         roster = found;
                         step.run();
                     } else {
-                        result.completeExceptionally(new NoHosts("cannot select the hosts of " + destination.target()
-                                + ": " + Futures.cause(error).getMessage()));
+                        result.completeExceptionally(failedSelection(Futures.cause(error)));
                     }
                 },
                 executor);
@@ -249,7 +229,11 @@ final class GuardedCall<T> {
             return false;
         }
         failovers += refusals;
-        hold(context.catchUpSlots()::release);
+        awaitsCopy.set(true);
+        place.leave(/* isFinal= */ false, /* isProgress= */ true);
+        if (result.isDone()) {
+            stopAwaitingCopy();
+        }
         executor.execute(this::checkForNewerHosts);
         return true;
     }
@@ -258,7 +242,7 @@ final class GuardedCall<T> {
         if (result.isDone()) {
             return;
         } else if (left().isZero()) {
-            fail(new NoHosts(
+            fail(new DeadlineExceeded(
                     "no host of " + destination.target() + " is available, and the client is still reading changes"));
             return;
         }
@@ -273,18 +257,31 @@ final class GuardedCall<T> {
                 timer.after(shorter(CATCH_UP_CHECK, left()), () -> executor.execute(this::checkForNewerHosts));
             } else {
                 hasCaughtUp = !hasHost || tried.size() >= Failover.REFUSALS_MAX;
-                hold(() -> {});
+                stopAwaitingCopy();
                 enter(this::next);
             }
         });
     }
 
-    private NoHosts noFirstList() {
+    private void stopAwaitingCopy() {
+        if (awaitsCopy.getAndSet(false)) {
+            context.catchUpSlots().release();
+        }
+    }
+
+    private CallFailure failedSelection(Throwable cause) {
+        String message = "cannot select the hosts of " + destination.target() + ": " + cause.getMessage();
+        return cause instanceof InvalidArgument invalid && invalid.field().equals(ReasoningLimits.TIME)
+                ? new DeadlineExceeded(message)
+                : new NotSent(message, cause);
+    }
+
+    private CallFailure noFirstList() {
         String cause = destination
                 .lastFailure()
                 .map(failure -> ": " + failure.getMessage())
                 .orElse("");
-        return new NoHosts("the registry has not returned the hosts of " + destination.target() + " yet" + cause);
+        return new DeadlineExceeded("the hosts of " + destination.target() + " are not known yet" + cause);
     }
 
     private void next() {
@@ -303,12 +300,17 @@ final class GuardedCall<T> {
         HostSet hosts = roster.hosts();
         offered = hosts;
         if (hosts.size() == 0) {
-            if (!awaitsNewerHosts(0)) {
+            if (awaitsNewerHosts(0)) {
+                return;
+            } else if (!hasCaughtUp && roster.isCatchingUp(lackedHostNanos)) {
+                refuseAsTooMany("are waiting for the client to read changes");
+            } else {
                 fail(new NoHosts("no host of " + destination.target() + " is available"));
             }
             return;
         }
-        if (made == 0) {
+        if (!hasPassedThrottle) {
+            hasPassedThrottle = true;
             if (isThrottled(hosts)) {
                 reject(
                         CallRejected.Reason.THROTTLE,
@@ -317,21 +319,29 @@ final class GuardedCall<T> {
             }
             context.budget().called();
         }
-        Optional<HostPicker.Chosen> chosen = context.picker().choose(hosts, tried, failover);
-        if (chosen.isEmpty() && relayed != null) {
-            // The proxy's client would have tried to connect, so a host that is back must not be refused.
-            chosen = context.picker().chooseAny(hosts, tried, failover);
-        }
-        if (chosen.isEmpty()) {
-            if (!hosts.anyMatch(TrackedHost::isReachable) && awaitsNewerHosts(0)) {
-                return;
-            }
-            refuse(
-                    CallRejected.Reason.BREAKER,
-                    "all hosts of " + destination.target() + " are failing or at their concurrency limit");
+        choose(hosts, /* isPatient= */ true);
+    }
+
+    private void choose(HostSet hosts, boolean isPatient) {
+        HostWait wanted = place.demand(roster::hosts, tried, failover, isPatient);
+        Optional<HostPicker.Chosen> chosen = place.choose(() -> context.picker().choose(hosts, wanted));
+        if (chosen.isEmpty() && awaitsRoom(wanted, hosts)) {
+            return;
+        } else if (chosen.isEmpty() && wanted.isPatient()) {
+            choose(hosts, /* isPatient= */ false);
             return;
         }
-        attempt(chosen.get(), hosts);
+        if (chosen.isEmpty() && relayed != null) {
+            // The proxy's client would have tried to connect, so a host that is back must not be refused.
+            chosen = context.picker().chooseAny(hosts, wanted);
+        }
+        if (chosen.isPresent()) {
+            attempt(chosen.get(), hosts);
+        } else if (hosts.anyMatch(host -> !host.isFailing() && (wanted.hasWaited() || !context.bulkhead().hasRoom(host)))) {
+            refuseAsTooMany("are in flight, and its hosts are silent or the bulkhead's queue is full");
+        } else if (hosts.anyMatch(TrackedHost::isReachable) || !awaitsNewerHosts(0)) {
+            refuse(CallRejected.Reason.BREAKER, "all hosts of " + destination.target() + " are failing");
+        }
     }
 
     /** A proxy does not throttle, because the rejections that one of its clients provokes would hit the others. */
@@ -439,6 +449,7 @@ final class GuardedCall<T> {
             failed.retryAfter()
                     .ifPresent(each -> host.pauseFor(each, context.nanos().getAsLong()));
         }
+        place.hostHasRoom();
         if (kind == FailureKind.NOT_SENT && relayed != null && hasFunctionRun() && relayed.wasDeclined()) {
             repeatDeclined(host, failed);
         } else {
@@ -592,13 +603,14 @@ final class GuardedCall<T> {
     }
 
     private void ended(@Nullable Throwable error) {
-        hold(() -> {});
+        stopAwaitingCopy();
         destination.callEnded();
         CallAttempt<T> under = attempt;
         if (under != null) {
             under.callEnded();
             throttle.ifPresent(each -> learn(each, error));
         }
+        place.leave(/* isFinal= */ true, /* isProgress= */ under != null && !under.ranOutOfTime());
         context.counters().countEnd(error);
     }
 

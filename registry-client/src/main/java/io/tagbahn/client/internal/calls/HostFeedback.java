@@ -100,9 +100,10 @@ final class HostFeedback {
         } else if (found.isSuccess()) {
             context.refused().answered(host.instance());
         }
+        boolean wasAlone = ahead == 0 || !host.respondedAfter(sentNanos);
         host.record(chosen.permit(), found, inFlight, sentNanos, now, timedOut);
         if (found.isTimed()) {
-            SpillOver.adjustLimit(host, hosts, chosen.priority(), ahead, inFlight, now);
+            SpillOver.adjustLimit(host, hosts, chosen.priority(), ahead, wasAlone, inFlight, now);
         }
         if (!found.isSuccess()) {
             chosen.probe().ifPresent(probe -> probe.failed(host.prospect()));
@@ -115,10 +116,10 @@ final class HostFeedback {
         host.noteFailure(new HostFailure(hosts.providerOf(host), host.instance(), cause));
     }
 
-    /** Records that the client has given up. That is a timeout if the host was silent, and another host could take its calls. */
+    /** Records that the client has given up. That is a timeout if the host was silent for unusually long, and another host could take its calls. */
     void recordAbandoned(boolean wasAwaitingHost) {
         boolean timedOut = wasAwaitingHost
-                && elapsedNanos() >= SILENCE_MIN.toNanos()
+                && elapsedNanos() >= host.longSilenceNanos().orElse(SILENCE_MIN.toNanos())
                 && !excusesTimeout()
                 && !host.respondedAfter(sentNanos)
                 && hasAvailablePeer();

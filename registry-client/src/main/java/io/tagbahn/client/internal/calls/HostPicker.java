@@ -2,7 +2,6 @@
 package io.tagbahn.client.internal.calls;
 
 import io.tagbahn.client.calls.BreakerConfig;
-import io.tagbahn.client.calls.BulkheadConfig;
 import io.tagbahn.client.calls.CallerConfig;
 import io.tagbahn.client.calls.SpreadConfig;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Open breakers are ignored while too few hosts are available ({@link BreakerConfig#panicThreshold}), as in Envoy's
  * panic mode. Unlike there, available hosts with spare capacity still come first, and unreachable hosts stay excluded.
  *
- * <p>All that happens among the hosts of one priority. A backup is considered only if no better host is eligible. A slow
- * provider therefore keeps its calls until its hosts have {@code perHostMax} calls each, or three quarters of the bulkhead together.
+ * <p>All that happens among the hosts of one priority. A backup is considered only if no better host is eligible. If those are
+ * merely at the limits of the {@link Bulkhead}, a patient call gets no host, and waits for them.
  *
  * <p>While another host can take a call, the {@link ProbeSchedule} decides whether that call may probe a failing host.
  */
@@ -49,8 +47,7 @@ final class HostPicker {
     private final double panicThreshold;
     private final boolean pickRandomly;
     private final boolean spillOver;
-    private final int perHostMax;
-    private final Optional<Bulkhead> bulkhead;
+    private final Bulkhead bulkhead;
     private final ProbeSchedule probes;
     private final LongSupplier nanos;
     private final RandomGenerator random;
@@ -59,7 +56,7 @@ final class HostPicker {
 
     HostPicker(
             CallerConfig config,
-            Optional<Bulkhead> bulkhead,
+            Bulkhead bulkhead,
             ProbeSchedule probes,
             LongSupplier nanos,
             RandomGenerator random) {
@@ -68,7 +65,6 @@ final class HostPicker {
                 config.breaker().map(BreakerConfig::panicThreshold).orElse(0.0);
         this.pickRandomly = spread.choice() == SpreadConfig.Choice.RANDOM;
         this.spillOver = spread.spillOver();
-        this.perHostMax = config.bulkhead().map(BulkheadConfig::perHostMax).orElse(Integer.MAX_VALUE);
         this.bulkhead = bulkhead;
         this.probes = probes;
         this.nanos = nanos;
@@ -98,27 +94,24 @@ final class HostPicker {
     }
 
     /** Returns a host, or empty if none may be called. Among those of one priority, hosts already tried come last. */
-    Optional<Chosen> choose(HostSet hosts, List<TrackedHost> tried, Failover failover) {
-        Optional<Chosen> chosen = search(hosts, tried, failover);
+    Optional<Chosen> choose(HostSet hosts, HostWait call) {
+        Optional<Chosen> chosen = search(hosts, call);
         chosen.ifPresent(each -> each.host().recordChosenAmong(hosts.size()));
         return chosen;
     }
 
-    private Optional<Chosen> search(HostSet hosts, List<TrackedHost> tried, Failover failover) {
+    private Optional<Chosen> search(HostSet hosts, HostWait call) {
+        List<TrackedHost> tried = call.tried();
         long now = nanos.getAsLong();
         int lastPriority = hosts.backups().size();
         for (Pass pass : lastPriority == 0 ? PASSES_WITHOUT_BACKUPS : ALL_PASSES) {
-            boolean isCrowded = pass == Pass.PREFERRED
-                    && bulkhead.isPresent()
-                    && bulkhead.get().isCrowded();
+            boolean isCrowded = pass == Pass.PREFERRED && bulkhead.isCrowded();
             for (int priority = 0; priority <= lastPriority; priority++) {
-                if (isCrowded && priority < lastPriority && hasUsedItsShare(hosts, priority)) {
-                    continue;
-                }
+                boolean hasShare = !isCrowded || !bulkhead.hasUsedItsShare(hosts, priority);
                 // Another thread may take a probe slot between the check and the acquire, so try a few times.
-                for (int i = 0; i < ACQUIRES; i++) {
+                for (int i = 0; hasShare && i < ACQUIRES; i++) {
                     Query query =
-                            new Query(hosts, priority, pass, tried, failover, now, isCrowded && lastPriority == 0);
+                            new Query(hosts, priority, pass, call, now, isCrowded && lastPriority == 0);
                     TrackedHost best = query.best();
                     if (best == null) {
                         break;
@@ -128,6 +121,9 @@ final class HostPicker {
                         return chosen;
                     }
                 }
+                if (call.isPatientWith(hosts, priority, _ -> true, now)) {
+                    return Optional.empty();
+                }
             }
             if (pass == Pass.PREFERRED && tried.isEmpty() && !hosts.anyMatch(host -> !host.isFailing())) {
                 probes.endWaits(provider -> hosts.hasProvider(provider, 0, lastPriority));
@@ -135,11 +131,10 @@ final class HostPicker {
         }
         // An idle backup has had no call that could close its breaker, which is no reason to refuse an overflow.
         boolean isOverflow =
-                panicThreshold > 0 && hosts.anyMatch(host -> host.pending() >= perHostMax && !host.isFailing());
+                panicThreshold > 0 && hosts.anyMatch(host -> !bulkhead.hasRoom(host) && !host.isFailing());
         return scan(
                 hosts,
-                tried,
-                failover,
+                call,
                 host -> isOverflow && host.isOnProbation()
                         ? host.acquireAnyway(now)
                         : probeEarly(host, hosts.size(), now));
@@ -156,31 +151,21 @@ final class HostPicker {
         return hosts < 2 ? CircuitBreaker.REFUSED : host.acquireEarly(now);
     }
 
-    private boolean hasUsedItsShare(HostSet hosts, int priority) {
-        int taken = IntStream.range(0, priority)
-                .map(better -> hosts.at(better).pending())
-                .sum();
-        return hosts.at(priority).pending() >= bulkhead.orElseThrow().shareAfter(taken);
-    }
-
     /** Returns an untried host even if it was unreachable a moment ago, for a call that would otherwise be refused. */
-    Optional<Chosen> chooseAny(HostSet hosts, List<TrackedHost> tried, Failover failover) {
-        return scan(hosts, tried, failover, host -> host.acquireAnyway(nanos.getAsLong()));
+    Optional<Chosen> chooseAny(HostSet hosts, HostWait call) {
+        return scan(hosts, call, host -> host.acquireAnyway(nanos.getAsLong()));
     }
 
     /** Returns the first untried host that gives a permit, starting at a random one of each priority. */
     private Optional<Chosen> scan(
-            HostSet hosts, List<TrackedHost> tried, Failover failover, ToLongFunction<TrackedHost> acquire) {
+            HostSet hosts, HostWait call, ToLongFunction<TrackedHost> acquire) {
         long now = nanos.getAsLong();
         for (int priority = 0; priority <= hosts.backups().size(); priority++) {
             HostSet.Tier all = hosts.at(priority).all();
             int first = random.nextInt(Math.max(1, all.size()));
             for (int i = 0; i < all.size(); i++) {
                 TrackedHost host = all.host((first + i) % all.size());
-                if (!tried.contains(host)
-                        && failover.permits(host, hosts.ranking())
-                        && host.pending() < perHostMax
-                        && host.isPauseOver(now)) {
+                if (!call.tried().contains(host) && mayTake(host, hosts, call, now) && host.isPauseOver(now)) {
                     long permit = acquire.applyAsLong(host);
                     if (permit != CircuitBreaker.REFUSED) {
                         return Optional.of(new Chosen(host, permit, priority, Optional.empty()));
@@ -191,6 +176,10 @@ final class HostPicker {
         return Optional.empty();
     }
 
+    private boolean mayTake(TrackedHost host, HostSet hosts, HostWait call, long now) {
+        return call.failover().permits(host, hosts.ranking()) && bulkhead.hasRoom(host) && !call.hasGivenUpOn(host, now);
+    }
+
     /** One search among the hosts of one priority. */
     private final class Query {
         private final HostSet allPriorities;
@@ -198,7 +187,7 @@ final class HostPicker {
         private final int priority;
         private final Pass pass;
         private final List<TrackedHost> tried;
-        private final Failover failover;
+        private final HostWait call;
         private final long now;
         private final double sample = random.nextDouble();
         /** Whether the rest of the bulkhead is reserved for the hosts that respond. */
@@ -216,15 +205,14 @@ final class HostPicker {
                 HostSet allPriorities,
                 int priority,
                 Pass pass,
-                List<TrackedHost> tried,
-                Failover failover,
+                HostWait call,
                 long now,
                 boolean avoidSilent) {
             this.allPriorities = allPriorities;
             this.hosts = allPriorities.at(priority);
             this.pass = pass;
-            this.failover = failover;
-            this.tried = tried;
+            this.call = call;
+            this.tried = call.tried();
             this.now = now;
             this.priority = priority;
             this.avoidSilent = avoidSilent;
@@ -296,7 +284,7 @@ final class HostPicker {
                 avoidSilent = false;
                 best = untried();
             }
-            if (best == null) {
+            if (best == null && !prefersToWait()) {
                 best = any(hosts.ejected());
             }
             if (best == null && !tried.isEmpty()) {
@@ -329,8 +317,13 @@ final class HostPicker {
                 }
             }
             // Spread the load over all hosts instead of overloading the nearest.
-            allowBypass = true;
+            allowBypass = !prefersToWait();
             return spillOver ? of(hosts.all()) : null;
+        }
+
+        /** Returns whether the call waits for a working host that is at its limit, rather than going to one that fails. */
+        private boolean prefersToWait() {
+            return call.isPatientWith(allPriorities, priority, host -> !bulkhead.hasRoom(host), now);
         }
 
         /** Returns a host of this tier, unless calls queue at its provider there, or this call should measure a distant replica. */
@@ -451,9 +444,8 @@ final class HostPicker {
         private boolean isEligible(TrackedHost host) {
             return scope.test(host)
                     && (allowTried || !tried.contains(host))
-                    && failover.permits(host, allPriorities.ranking())
-                    && (pass == Pass.ANY || !failover.refusers().contains(host))
-                    && host.pending() < perHostMax
+                    && mayTake(host, allPriorities, call, now)
+                    && (pass == Pass.ANY || !call.failover().refusers().contains(host))
                     && (host.isAvailable(now) || (allowBypass && bypasses(host)))
                     && !(avoidSuspects && host.isSuspect(now))
                     && !isHeldBack(host);

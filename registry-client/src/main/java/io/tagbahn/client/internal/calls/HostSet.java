@@ -69,13 +69,17 @@ record HostSet(boolean known, List<Tier> tiers, Tier all, Tier ejected, List<Hos
 
     /** Returns whether any of the {@link #size} hosts matches. */
     boolean anyMatch(Predicate<TrackedHost> matches) {
-        return all.choice.items().stream().anyMatch(matches)
-                || backups.stream().anyMatch(backup -> backup.anyMatch(matches));
+        return anyOwn(matches) || backups.stream().anyMatch(backup -> backup.anyOwn(matches));
+    }
+
+    /** Like {@link #anyMatch}, but without the backups. */
+    boolean anyOwn(Predicate<TrackedHost> matches) {
+        return all.choice.items().stream().anyMatch(matches);
     }
 
     /** Like {@link #anyMatch}, but includes the outliers. */
     boolean anyMember(Predicate<TrackedHost> matches) {
-        return all.choice.items().stream().anyMatch(matches)
+        return anyOwn(matches)
                 || ejected.choice.items().stream().anyMatch(matches)
                 || backups.stream().anyMatch(backup -> backup.anyMember(matches));
     }
@@ -93,11 +97,15 @@ record HostSet(boolean known, List<Tier> tiers, Tier all, Tier ejected, List<Hos
         return ranking.providerOf(host.instance());
     }
 
-    /** Returns the test of whether a host has the same provider and the same preference as this one. */
+    /** Returns the test of whether a host may take the calls of this one: it has the same preference, and the same provider unless calls queue. */
     Predicate<TrackedHost> replicasOf(TrackedHost host) {
+        Predicate<TrackedHost> isPreferredAlike = other -> other.preference() == host.preference();
+        return host.queue().hasQueue() ? isPreferredAlike : isPreferredAlike.and(sameProviderAs(host));
+    }
+
+    Predicate<TrackedHost> sameProviderAs(TrackedHost host) {
         String provider = providerOf(host);
-        return other ->
-                other.preference() == host.preference() && providerOf(other).equals(provider);
+        return other -> providerOf(other).equals(provider);
     }
 
     /** Returns the tiers that are more distant than a host and equally preferred, nearest first. */
@@ -125,8 +133,8 @@ record HostSet(boolean known, List<Tier> tiers, Tier all, Tier ejected, List<Hos
     }
 
     /** Returns the calls in flight, without those of the backups. */
-    int pending() {
-        return members().stream().mapToInt(TrackedHost::pending).sum();
+    int load() {
+        return members().stream().mapToInt(TrackedHost::load).sum();
     }
 
     /** Hosts that are equally preferred and equally near. */
@@ -172,6 +180,10 @@ record HostSet(boolean known, List<Tier> tiers, Tier all, Tier ejected, List<Hos
                 providers = known;
             }
             return known;
+        }
+
+        long fingerprint() {
+            return fingerprint;
         }
 
         int size() {

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The two reasons why a call passes over a host. If the host rejects calls, fails or hangs, any later tier may take the call. If calls
- * queue there, only its distant replicas may: the more distant hosts of the same provider and the same preference.
+ * The two reasons why a call passes over a host. If the host rejects calls, fails or hangs, any later tier may take the call. If it is
+ * slow, only its distant replicas may: the more distant hosts of the same preference and the same provider. Once calls queue at the host,
+ * those of any provider count as replicas.
  */
 final class SpillOver {
 
@@ -49,23 +50,38 @@ final class SpillOver {
      * Compares a host that has just answered with its distant replicas, and moves its limit accordingly.
      *
      * @param ahead the other calls that the host had in flight when this one was sent
+     * @param wasAlone whether none of those has ended before this one, which then cannot have waited for them
      * @param pending the calls in flight, including this one
      */
-    static void adjustLimit(TrackedHost host, HostSet hosts, int priority, int ahead, int pending, long now) {
+    static void adjustLimit(TrackedHost host, HostSet hosts, int priority, int ahead, boolean wasAlone, int pending, long now) {
         double latencyNanos = host.meanLatency().sustainedNanos(now);
+        List<HostSet.Tier> beyond = hosts.at(priority).tiersBeyond(host);
+        if (!beyond.isEmpty()) {
+            boolean isSlow = latencyNanos > host.meanLatency().unqueuedNanos();
+            host.queue().record(ahead, host.meanLatency().lastNanos(), pending, isSlow, pending * 2 >= host.limit().limit());
+        }
         Predicate<TrackedHost> isReplica = hosts.replicasOf(host).and(other -> !other.isFailing());
         double toleratedNanos = Double.POSITIVE_INFINITY;
         boolean isUndecided = false;
-        for (HostSet.Tier tier : hosts.at(priority).tiersBeyond(host)) {
-            TrackedHost replica = tier.lastToRespond(isReplica);
+        for (HostSet.Tier tier : beyond) {
+            TrackedHost replica = tier.lastToRespond(isReplica.and(hosts.sameProviderAs(host)));
             if (replica != null && replica.isLatencyDoubtful()) {
                 isUndecided = latencyNanos > host.meanLatency().unqueuedNanos();
             } else if (replica != null) {
                 toleratedNanos = Math.min(toleratedNanos, toleratedNanos(host, replica));
             }
+            // Another provider may simply be faster, so it takes only the calls that would queue.
+            TrackedHost other = tier.lastToRespond(isReplica.and(hosts.sameProviderAs(host).negate()));
+            if (other != null && !other.isLatencyDoubtful()) {
+                toleratedNanos = Math.min(
+                        toleratedNanos, Math.max(host.meanLatency().unqueuedNanos(), toleratedNanos(host, other)));
+            }
         }
         if (latencyNanos > toleratedNanos) {
             host.limit().recordSlowResponse();
+            if (wasAlone && host.limit().limit() < 1) {
+                host.queue().reset();
+            }
             if (ahead == 0 && host.limit().limit() < 1) {
                 host.resetLowestLatency(); // it is slow without a queue
             }

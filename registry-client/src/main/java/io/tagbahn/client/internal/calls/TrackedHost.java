@@ -37,10 +37,13 @@ final class TrackedHost {
     private final HostConcurrencyLimit limit;
     private final long slowStartNanos;
     private final AtomicInteger pending = new AtomicInteger();
+    /** The calls that have left the bulkhead's queue for this host, and are not sent yet. */
+    private final AtomicInteger reserved = new AtomicInteger();
     /** The calls that were sent since the last response. Older ones may be long polls. */
     private final AtomicInteger unanswered = new AtomicInteger();
 
     private final ConnectTime connectTime = new ConnectTime();
+    private final QueueDetector queue = new QueueDetector();
 
     private volatile Instance instance;
     private volatile int distance;
@@ -48,6 +51,9 @@ final class TrackedHost {
     private volatile long rampFromNanos;
     private volatile PeakEwma latency;
     private volatile MeanLatency meanLatency = MeanLatency.UNKNOWN;
+    /** The mean latency at the last answer, or 0 before the first. */
+    private volatile long usualNanos;
+
     private volatile double failureShare;
 
     private volatile long pausedUntilNanos;
@@ -128,6 +134,19 @@ final class TrackedHost {
 
     int pending() {
         return pending.get();
+    }
+
+    /** Returns the calls that count toward the bulkhead's limits. */
+    int load() {
+        return pending.get() + reserved.get();
+    }
+
+    void reserve(int calls) {
+        reserved.addAndGet(calls);
+    }
+
+    QueueDetector queue() {
+        return queue;
     }
 
     HostConcurrencyLimit limit() {
@@ -270,8 +289,19 @@ final class TrackedHost {
 
     /** Returns whether the host has calls in flight, and is stalled or has not responded for a second. */
     boolean isSilent(long nowNanos) {
-        return isStalled(nowNanos)
-                || (pending.get() > 0 && nowNanos - quietSinceNanos >= HostFeedback.SILENCE_MIN.toNanos());
+        return isStalled(nowNanos) || silentNanos(nowNanos) >= HostFeedback.SILENCE_MIN.toNanos();
+    }
+
+    /** Returns for how long the host has had calls in flight without responding. */
+    long silentNanos(long nowNanos) {
+        return pending.get() == 0 ? 0 : nowNanos - quietSinceNanos;
+    }
+
+    /** Returns the silence that a working host would not keep, which is a second or more. It is unknown before the first answer. */
+    OptionalLong longSilenceNanos() {
+        return usualNanos == 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(Math.max(HostFeedback.SILENCE_MIN.toNanos(), (long) (OVERDUE_TIMES * usualNanos)));
     }
 
     /** Returns whether the last attempt was rejected or got no connection. */
@@ -435,6 +465,7 @@ final class TrackedHost {
                 limit.recovered();
             }
             if (outcome.isTimed()) {
+                usualNanos = Math.max(1, (long) meanLatency.longNanos());
                 latencySumNanos += nowNanos - sentNanos;
                 limit.recordLatency(nowNanos - sentNanos, nowNanos);
             } else if (outcome.isFailure()) {

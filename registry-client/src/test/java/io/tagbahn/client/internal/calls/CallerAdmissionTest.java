@@ -102,10 +102,14 @@ final class CallerAdmissionTest extends CallerFixture {
             caller.callAsync(Idempotency.IDEMPOTENT, this::hanging);
         }
         assertThat(caller.hosts()).extracting(HostView::pending).containsExactly(4, 4);
-        assertThat(failure(call(caller, Idempotency.IDEMPOTENT, this::answering)))
+        CompletableFuture<String> waits = call(caller, Idempotency.IDEMPOTENT, this::answering);
+        time.pass(Duration.ofMillis(229));
+        assertThat(waits).isNotDone();
+        time.pass(Duration.ofMillis(1));
+        assertThat(failure(waits))
                 .isInstanceOfSatisfying(
                         CallRejected.class,
-                        rejected -> assertThat(rejected.reason()).isEqualTo(CallRejected.Reason.BREAKER));
+                        rejected -> assertThat(rejected.reason()).isEqualTo(CallRejected.Reason.BULKHEAD));
     }
 
     @Test

@@ -195,6 +195,7 @@ class CallerBackupsTest extends CallerFixture {
                         .toCompletableFuture())
                 .limit(1_000)
                 .toList();
+        time.pass(Duration.ofMillis(250));
 
         assertThat(calls.subList(0, 192)).noneMatch(CompletableFuture::isDone);
         assertThat(calls.subList(192, 1_000))

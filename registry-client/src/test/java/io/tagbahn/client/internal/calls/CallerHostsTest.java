@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.client.calls.Caller;
 import io.tagbahn.client.calls.CallerConfig;
+import io.tagbahn.client.calls.DeadlineExceeded;
 import io.tagbahn.client.calls.HostView;
 import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.client.calls.NoHosts;
@@ -34,16 +35,16 @@ final class CallerHostsTest extends CallerFixture {
     }
 
     @Test
-    void callWithoutAnyListFailsForLackOfHosts() {
+    void onlyAListWithoutHostsMeansThatNoneQualifies() {
         Caller caller = caller(CallerConfig.defaults());
         CompletableFuture<String> answer =
                 caller.callAsync(Idempotency.IDEMPOTENT, this::answering).toCompletableFuture();
         time.pass(Duration.ofSeconds(1));
-        assertThat(failure(answer)).isInstanceOf(NoHosts.class);
+        assertThat(failure(answer)).isInstanceOf(DeadlineExceeded.class);
         list.list(List.of());
         assertThat(failure(call(caller, Idempotency.IDEMPOTENT, this::answering)))
                 .isInstanceOf(NoHosts.class);
-        assertThat(caller.counters().noHosts()).isEqualTo(2);
+        assertThat(caller.counters().noHosts()).isOne();
     }
 
     @Test

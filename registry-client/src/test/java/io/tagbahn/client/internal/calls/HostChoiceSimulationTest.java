@@ -150,11 +150,11 @@ final class HostChoiceSimulationTest {
             simulation.run(CALLS / 3);
             Result result = simulation.run(CALLS);
 
-            boolean isLatency = scenario.fault() == Fault.SATURATED || scenario.fault() == Fault.SLOW;
+            boolean isOnlySlow = scenario.fault() == Fault.SLOW;
             assertThat(result.lost())
                     .as("lost calls in %s", scenario)
                     .isLessThanOrEqualTo(scenario.fault() == Fault.FAILING ? CALLS / 10 : 0);
-            assertThat(result.shareOf(host -> rivals.contains(host) && (isLatency || host.preference == 0)))
+            assertThat(result.shareOf(host -> rivals.contains(host) && (isOnlySlow || host.preference == 0)))
                     .as("calls to rivals during the fault in %s", scenario)
                     .isLessThan(STRAY_SHARE_MAX);
             if (scenario.fault() == Fault.SATURATED) {

@@ -120,6 +120,27 @@ final class LocalitySimulationTest {
     }
 
     @ParameterizedTest
+    @EnumSource
+    void callsThatQueueMoveToAnotherProviderUntilTheQueueHasEnded(Shape shape) {
+        for (int earlierCalls : List.of(0, 1_000)) {
+            LocalitySimulation simulation = new LocalitySimulation(shape, SEED);
+            Host near = simulation.host(NODE, 0, 20);
+            simulation.host(ZONE, 2, 20).of("wallet");
+            simulation.callers(1, Duration.ofSeconds(2)).bursts(1, 5).run(earlierCalls);
+
+            near.workers(2);
+            Result result = simulation.run(CALLS);
+
+            assertThat(result.lost()).as("after %d calls", earlierCalls).isZero();
+            assertThat(result.meanMillis()).as("after %d calls", earlierCalls).isLessThan(100);
+
+            near.workers(0);
+            simulation.run(CALLS);
+            assertThat(simulation.run(CALLS).leftShare()).isLessThanOrEqualTo(LEFT_SHARE_MAX);
+        }
+    }
+
+    @ParameterizedTest
     @MethodSource("clientCounts")
     void fastHostThatFailsGainsNoCalls(Shape shape, int clients) {
         LocalitySimulation simulation = new LocalitySimulation(shape, SEED);

@@ -43,7 +43,7 @@ public class HostChoiceMicro {
     private final HostRoster roster = listed();
     private final HostPicker choice = new HostPicker(
             config,
-            Optional.empty(),
+            new Bulkhead(Optional.empty(), (_, _) -> () -> {}, System::nanoTime),
             new ProbeSchedule(BreakerConfig.defaults(), System::nanoTime),
             System::nanoTime,
             new SplittableRandom(1));
@@ -68,7 +68,7 @@ public class HostChoiceMicro {
     @Benchmark
     public Object chooseHost() {
         HostPicker.Chosen chosen =
-                choice.choose(roster.hosts(), List.of(), Failover.NONE).orElseThrow();
+                choice.choose(roster.hosts(), new HostWait(roster::hosts, List.of(), Failover.NONE, false, 0, 0, 0)).orElseThrow();
         long now = System.nanoTime();
         chosen.host()
                 .record(
