@@ -83,8 +83,11 @@ final class Refusal extends RuntimeException {
         if (failure instanceof InvalidArgument || failure instanceof IllegalArgumentException) {
             return new Refusal(400, message);
         }
-        if (failure instanceof NoHosts) {
-            return new Refusal(503, message + registryError.map(Refusal::reason).orElse(""));
+        boolean isSelectionFailed = failure instanceof NotSent && failure.getCause() instanceof RegistryException;
+        if (failure instanceof NoHosts || failure instanceof DeadlineExceeded || isSelectionFailed) {
+            int status = failure instanceof DeadlineExceeded ? 504 : 503;
+            return new Refusal(
+                    status, message + registryError.map(Refusal::reason).orElse(""));
         }
         if (failure instanceof CallRejected
                 || failure instanceof TooManyTargets
@@ -97,9 +100,7 @@ final class Refusal extends RuntimeException {
         if (failure instanceof NotSent) {
             return new Refusal(503, "cannot connect to any instance");
         }
-        return failure instanceof DeadlineExceeded || failure.getCause() instanceof TimeoutException
-                ? timeout()
-                : badGateway();
+        return failure.getCause() instanceof TimeoutException ? timeout() : badGateway();
     }
 
     private static String reason(RegistryException error) {

@@ -147,7 +147,13 @@ final class Bulkhead {
             long quarterNanos = (deadlineNanos - fromNanos) / 4;
             long patienceNanos = isPatient && waitingMax > 0 ? Math.min(quarterNanos, waitMaxNanos) : 0;
             return new HostWait(
-                    hosts, tried, failover, arrival > 0, fromNanos, quarterNanos, now - fromNanos < patienceNanos ? patienceNanos : 0);
+                    hosts,
+                    tried,
+                    failover,
+                    arrival > 0,
+                    fromNanos,
+                    quarterNanos,
+                    now - fromNanos < patienceNanos ? patienceNanos : 0);
         }
 
         /**
@@ -187,9 +193,10 @@ final class Bulkhead {
                 long blockedNanos = blockedNanos(now);
                 long quarterNanos = (deadlineNanos - waitedFromNanos) / 4;
                 long slotsSilentNanos = isQuiet ? now - quietSinceNanos : 0;
-                // Under a lasting overload, calls would otherwise be sent with too little time left, and all would time out.
-                long reserveNanos = Math.clamp(
-                        (long) (RESERVE_TIMES * peak.now(now, PEAK_DECAY)), quarterNanos, 3 * quarterNanos);
+                // Under a lasting overload, calls would otherwise be sent with too little time left, and all would time
+                // out.
+                long reserveNanos =
+                        Math.clamp((long) (RESERVE_TIMES * peak.now(now, PEAK_DECAY)), quarterNanos, 3 * quarterNanos);
                 long leftNanos = Math.min(
                         Math.min(deadlineNanos - reserveNanos - now, waitedFromNanos + waitMaxNanos - now),
                         blockedNanos > 0 ? blockedNanos : quarterNanos - slotsSilentNanos);
@@ -212,7 +219,9 @@ final class Bulkhead {
 
         private Runnable resume(long now) {
             Wait ended = leaveQueue();
-            TrackedHost room = ended.hosts() == null ? null : ended.hosts().check(Bulkhead.this, now).room();
+            TrackedHost room = ended.hosts() == null
+                    ? null
+                    : ended.hosts().check(Bulkhead.this, now).room();
             if (room != null) {
                 room.reserve(1);
             }

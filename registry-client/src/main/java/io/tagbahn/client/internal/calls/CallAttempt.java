@@ -221,8 +221,9 @@ final class CallAttempt<T> {
     }
 
     private FailureKind recordFailure(Throwable cause, boolean isOver) {
-        FailureKind classified =
-                cause instanceof InterruptedException && isInterrupted ? FailureKind.CALLER_FAILED : verify(classify(cause), cause);
+        FailureKind classified = cause instanceof InterruptedException && isInterrupted
+                ? FailureKind.CALLER_FAILED
+                : verify(classify(cause), cause);
         if (FailedAttempts.isAbandonment(classified, cause)) {
             recordAbandoned();
             return classified;

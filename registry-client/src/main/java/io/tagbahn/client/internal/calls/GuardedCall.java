@@ -337,7 +337,8 @@ final class GuardedCall<T> {
         }
         if (chosen.isPresent()) {
             attempt(chosen.get(), hosts);
-        } else if (hosts.anyMatch(host -> !host.isFailing() && (wanted.hasWaited() || !context.bulkhead().hasRoom(host)))) {
+        } else if (hosts.anyMatch(host ->
+                !host.isFailing() && (wanted.hasWaited() || !context.bulkhead().hasRoom(host)))) {
             refuseAsTooMany("are in flight, and its hosts are silent or the bulkhead's queue is full");
         } else if (hosts.anyMatch(TrackedHost::isReachable) || !awaitsNewerHosts(0)) {
             refuse(CallRejected.Reason.BREAKER, "all hosts of " + destination.target() + " are failing");

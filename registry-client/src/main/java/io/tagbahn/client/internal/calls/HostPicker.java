@@ -55,11 +55,7 @@ final class HostPicker {
     private final long firstTurn;
 
     HostPicker(
-            CallerConfig config,
-            Bulkhead bulkhead,
-            ProbeSchedule probes,
-            LongSupplier nanos,
-            RandomGenerator random) {
+            CallerConfig config, Bulkhead bulkhead, ProbeSchedule probes, LongSupplier nanos, RandomGenerator random) {
         SpreadConfig spread = config.spread();
         this.panicThreshold =
                 config.breaker().map(BreakerConfig::panicThreshold).orElse(0.0);
@@ -110,8 +106,7 @@ final class HostPicker {
                 boolean hasShare = !isCrowded || !bulkhead.hasUsedItsShare(hosts, priority);
                 // Another thread may take a probe slot between the check and the acquire, so try a few times.
                 for (int i = 0; hasShare && i < ACQUIRES; i++) {
-                    Query query =
-                            new Query(hosts, priority, pass, call, now, isCrowded && lastPriority == 0);
+                    Query query = new Query(hosts, priority, pass, call, now, isCrowded && lastPriority == 0);
                     TrackedHost best = query.best();
                     if (best == null) {
                         break;
@@ -130,8 +125,7 @@ final class HostPicker {
             }
         }
         // An idle backup has had no call that could close its breaker, which is no reason to refuse an overflow.
-        boolean isOverflow =
-                panicThreshold > 0 && hosts.anyMatch(host -> !bulkhead.hasRoom(host) && !host.isFailing());
+        boolean isOverflow = panicThreshold > 0 && hosts.anyMatch(host -> !bulkhead.hasRoom(host) && !host.isFailing());
         return scan(
                 hosts,
                 call,
@@ -157,8 +151,7 @@ final class HostPicker {
     }
 
     /** Returns the first untried host that gives a permit, starting at a random one of each priority. */
-    private Optional<Chosen> scan(
-            HostSet hosts, HostWait call, ToLongFunction<TrackedHost> acquire) {
+    private Optional<Chosen> scan(HostSet hosts, HostWait call, ToLongFunction<TrackedHost> acquire) {
         long now = nanos.getAsLong();
         for (int priority = 0; priority <= hosts.backups().size(); priority++) {
             HostSet.Tier all = hosts.at(priority).all();
@@ -177,7 +170,9 @@ final class HostPicker {
     }
 
     private boolean mayTake(TrackedHost host, HostSet hosts, HostWait call, long now) {
-        return call.failover().permits(host, hosts.ranking()) && bulkhead.hasRoom(host) && !call.hasGivenUpOn(host, now);
+        return call.failover().permits(host, hosts.ranking())
+                && bulkhead.hasRoom(host)
+                && !call.hasGivenUpOn(host, now);
     }
 
     /** One search among the hosts of one priority. */
@@ -201,13 +196,7 @@ final class HostPicker {
         /** The share of the hosts that are available, or -1 until it is needed. */
         private double availableShare = -1;
 
-        Query(
-                HostSet allPriorities,
-                int priority,
-                Pass pass,
-                HostWait call,
-                long now,
-                boolean avoidSilent) {
+        Query(HostSet allPriorities, int priority, Pass pass, HostWait call, long now, boolean avoidSilent) {
             this.allPriorities = allPriorities;
             this.hosts = allPriorities.at(priority);
             this.pass = pass;

@@ -144,10 +144,13 @@ final class HttpAttempt<T> implements BodyHandler<T> {
                 (wasAwaitingOwnBody ? "the request's body was not supplied" : "no complete response") + within);
     }
 
-    /** Returns a stage that is complete. A host name needs another thread, because no timeout could end its resolution on this one. */
+    /**
+     * Returns a stage that is complete. Only an interrupt ends an exchange, and ours could swallow the application's, so it runs on another
+     * thread. A client that wraps the JDK's may need this thread, unless it would resolve a name there, which no timeout could end.
+     */
     CompletionStage<Integer> send(HttpClient client, HttpTransport transport) throws InterruptedException {
         try {
-            if (address.host().address().isPresent()) {
+            if (!isJdkClient && address.host().address().isPresent()) {
                 sendHere(client);
             } else {
                 sendAsync(client, transport);

@@ -53,12 +53,19 @@ final class SpillOver {
      * @param wasAlone whether none of those has ended before this one, which then cannot have waited for them
      * @param pending the calls in flight, including this one
      */
-    static void adjustLimit(TrackedHost host, HostSet hosts, int priority, int ahead, boolean wasAlone, int pending, long now) {
+    static void adjustLimit(
+            TrackedHost host, HostSet hosts, int priority, int ahead, boolean wasAlone, int pending, long now) {
         double latencyNanos = host.meanLatency().sustainedNanos(now);
         List<HostSet.Tier> beyond = hosts.at(priority).tiersBeyond(host);
         if (!beyond.isEmpty()) {
             boolean isSlow = latencyNanos > host.meanLatency().unqueuedNanos();
-            host.queue().record(ahead, host.meanLatency().lastNanos(), pending, isSlow, pending * 2 >= host.limit().limit());
+            host.queue()
+                    .record(
+                            ahead,
+                            host.meanLatency().lastNanos(),
+                            pending,
+                            isSlow,
+                            pending * 2 >= host.limit().limit());
         }
         Predicate<TrackedHost> isReplica = hosts.replicasOf(host).and(other -> !other.isFailing());
         double toleratedNanos = Double.POSITIVE_INFINITY;
@@ -71,7 +78,8 @@ final class SpillOver {
                 toleratedNanos = Math.min(toleratedNanos, toleratedNanos(host, replica));
             }
             // Another provider may simply be faster, so it takes only the calls that would queue.
-            TrackedHost other = tier.lastToRespond(isReplica.and(hosts.sameProviderAs(host).negate()));
+            TrackedHost other =
+                    tier.lastToRespond(isReplica.and(hosts.sameProviderAs(host).negate()));
             if (other != null && !other.isLatencyDoubtful()) {
                 toleratedNanos = Math.min(
                         toleratedNanos, Math.max(host.meanLatency().unqueuedNanos(), toleratedNanos(host, other)));

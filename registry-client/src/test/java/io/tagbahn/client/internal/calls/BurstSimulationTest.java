@@ -148,7 +148,9 @@ final class BurstSimulationTest {
                 .isEqualTo(scenario.backups() > 0 ? hung : scenario.clients());
         // The calls that have waited together then wait for the backups.
         double drain = scenario.backups() == 0 ? ROUNDING : scenario.latency() * (scenario.clients() / 32.0 + 5);
-        assertThat(count(simulation.calls, call -> call.started + call.waited() > Math.max(call.started, silentAt) + drain))
+        assertThat(count(
+                        simulation.calls,
+                        call -> call.started + call.waited() > Math.max(call.started, silentAt) + drain))
                 .as("calls that have waited for a silent host in %s", scenario)
                 .isZero();
     }

@@ -79,7 +79,9 @@ final class InterruptedCallsTest {
                 CompletableFuture<Void> checked = CompletableFuture.runAsync(
                         () -> {
                             Throwable failure = catchThrowable(() -> caller.call(Idempotency.IDEMPOTENT, function));
-                            assertThat(Thread.interrupted()).as("is interrupted").isTrue();
+                            assertThat(Thread.interrupted())
+                                    .as("is interrupted")
+                                    .isTrue();
                             assertThat(failure).isInstanceOf(CallOutcomeUnknown.class);
                         },
                         Thread::startVirtualThread);
