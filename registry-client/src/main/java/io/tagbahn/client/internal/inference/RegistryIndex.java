@@ -9,6 +9,7 @@ import io.tagbahn.client.internal.transport.QueryDeadline;
 import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.model.Criticality;
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Namespace;
@@ -27,6 +28,8 @@ import java.util.function.Supplier;
 
 /** Runs the lookups of a {@code SemanticIndex}, in the client's namespace and then in its fallbacks. Thread-safe. */
 public final class RegistryIndex {
+
+    private static final int VERSION_CHECKS_MAX = 3;
 
     private final ClientContext runtime;
     private final OntologySource ontologies;
@@ -106,8 +109,7 @@ public final class RegistryIndex {
         QueryDeadline deadline =
                 new QueryDeadline(runtime.nanos(), runtime.config().inference());
         OntologySource.Compiled last = ontologies.latest();
-        CompletableFuture<OntologySource.Compiled> compiled =
-                last.resolves(query) ? ontologies.recent(lag) : ontologies.current();
+        CompletableFuture<OntologySource.Compiled> compiled = checkVersion(query, lag, VERSION_CHECKS_MAX);
         // The tags are read while the version is checked, unless the registry will probably run the query.
         CatalogMirror entries = own.tags().entries();
         Optional<CompletableFuture<Void>> tagsRead =
@@ -126,6 +128,16 @@ public final class RegistryIndex {
         return deadline.limit(
                 answer.thenCompose(found -> runtime.calls().restarts().checked().thenApply(done -> found)),
                 runtime.timer());
+    }
+
+    /** A burst can delay the check beyond its short timeout. It is then repeated, unless the lookup has a result to fall back on. */
+    private CompletableFuture<OntologySource.Compiled> checkVersion(HostQuery query, Lag lag, int checksLeft) {
+        return (ontologies.latest().resolves(query) ? ontologies.recent(lag) : ontologies.current())
+                .exceptionallyCompose(error -> checksLeft > 1
+                                && Failures.of(error).isDueTo(ErrorCause.TIMEOUT)
+                                && cache.cached(ontologies.cacheKey(query)).isEmpty()
+                        ? checkVersion(query, lag, checksLeft - 1)
+                        : CompletableFuture.failedFuture(error));
     }
 
     private CompletableFuture<Inferred> orFallback(
