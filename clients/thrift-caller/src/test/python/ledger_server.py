@@ -5,7 +5,6 @@ import os
 import ssl
 import sys
 import threading
-import time
 
 from ledger import Ledger
 from ledger.ttypes import Refused
@@ -26,7 +25,8 @@ class Handler:
             raise RuntimeError("crash")
         if action == "die":
             os._exit(1)
-        time.sleep({"slow": 0.05, "hang": 600}.get(action, 0))
+        if action == "hang":
+            threading.Event().wait()
         return None if action == "nothing" else name
 
     def echo(self, data: bytes) -> bytes:

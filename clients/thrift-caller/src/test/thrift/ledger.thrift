@@ -11,7 +11,7 @@ struct Entry {
 }
 
 service Ledger {
-  // Records the id, and returns the server's name. The action may be refuse, crash, nothing, slow, hang or die.
+  // Records the id, and returns the server's name. The action may be refuse, crash, nothing, hang or die.
   string run(1: string id, 2: string action) throws (1: Refused refused)
   binary echo(1: binary data)
   void store(1: Entry entry)

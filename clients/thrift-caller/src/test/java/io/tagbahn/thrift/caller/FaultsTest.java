@@ -20,7 +20,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import org.apache.thrift.transport.TTransportException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,7 +61,7 @@ class FaultsTest extends Ledgers {
 
         try (SteadyCalls calls = new SteadyCalls(() -> {
             String id = UUID.randomUUID().toString();
-            return ledger.call(NOT_IDEMPOTENT, client -> client.run(id, "slow"));
+            return ledger.call(NOT_IDEMPOTENT, client -> client.run(id, "ok"));
         })) {
             for (int round = 0; round < 2; round++) {
                 String name = "v" + round;
@@ -141,12 +140,11 @@ class FaultsTest extends Ledgers {
         Thread.ofVirtual().start(() -> {
             try (Socket socket = listener.accept()) {
                 DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-                out.writeInt(1_000_000); // the length of the method's name
+                out.writeInt(20_000_000); // the length of the method's name, which follows one byte at a time
                 while (true) {
                     out.write('x');
-                    TimeUnit.MILLISECONDS.sleep(10); // the rate of the trickle
                 }
-            } catch (IOException | InterruptedException _) {
+            } catch (IOException _) {
                 // The caller has given up.
             }
         });

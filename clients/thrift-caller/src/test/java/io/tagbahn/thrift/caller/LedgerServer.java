@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import javax.net.ServerSocketFactory;
 import org.apache.thrift.TMultiplexedProcessor;
 import org.apache.thrift.TProcessor;
@@ -139,7 +138,6 @@ final class LedgerServer implements Ledger.Iface, AutoCloseable {
                 case "crash" -> throw new IllegalStateException("crash");
                 case "die" -> Runtime.getRuntime().halt(1);
                 case "hang" -> resumed.await();
-                case "slow" -> TimeUnit.MILLISECONDS.sleep(50); // the service's latency
                 default -> {}
             }
         } catch (InterruptedException _) {

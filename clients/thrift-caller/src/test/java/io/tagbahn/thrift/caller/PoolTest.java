@@ -14,12 +14,12 @@ import io.tagbahn.testsupport.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.stream.IntStream;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ServerSocketFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,15 +28,28 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The pool under many threads, with servers that have few workers, and at its end. */
 class PoolTest extends Ledgers {
 
-    private void callAtOnce(ThriftCaller<NewerLedger.Client> ledger, int threads, String action) throws Exception {
-        List<Callable<String>> calls = IntStream.range(0, threads)
-                .<Callable<String>>mapToObj(i ->
-                        () -> ledger.call(NOT_IDEMPOTENT, client -> client.run("call " + i, action)))
-                .toList();
+    /** The first calls wait with their connections until all have started, so that the pool grows as far as it may. */
+    private void callAtOnce(ThriftCaller<NewerLedger.Client> ledger, int threads, int connections) throws Exception {
+        CompletableFuture<Boolean> gate = new CompletableFuture<>();
+        AtomicInteger connected = new AtomicInteger();
+        List<Future<String>> calls = new ArrayList<>();
         try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (Future<String> call : executor.invokeAll(calls)) {
-                call.get();
+            for (int i = 0; i < threads; i++) {
+                String id = "call " + i;
+                calls.add(executor.submit(() -> ledger.call(NOT_IDEMPOTENT, client -> {
+                    connected.incrementAndGet();
+                    gate.join();
+                    return client.run(id, "ok");
+                })));
             }
+            try {
+                await().until(() -> ledger.caller().counters().calls() == threads && connected.get() >= connections);
+            } finally {
+                gate.complete(true);
+            }
+        }
+        for (Future<String> call : calls) {
+            call.get();
         }
         assertThat(executed()).hasSize(threads).doesNotHaveDuplicates();
     }
@@ -45,7 +58,7 @@ class PoolTest extends Ledgers {
     void twoThousandVirtualThreadsShareFewConnections() throws Exception {
         LedgerServer server = server("a");
 
-        callAtOnce(ledger(server.port()), 2_000, "slow");
+        callAtOnce(ledger(server.port()), 2_000, BulkheadConfig.defaults().perHostMax());
 
         assertThat(server.acceptedConnections()).isLessThan(500);
     }
@@ -58,7 +71,7 @@ class PoolTest extends Ledgers {
                 CallerConfig.unguarded().withTimeout(Duration.ofSeconds(20)),
                 process(Language.PYTHON, "a", 0, kind, "plain").port()));
 
-        callAtOnce(ledger, 30, "slow");
+        callAtOnce(ledger, 30, 30);
     }
 
     @Test
@@ -67,7 +80,7 @@ class PoolTest extends Ledgers {
                 closing(new LedgerServer("a", 0, journal(), "plain", ServerSocketFactory.getDefault(), 8));
         CallerConfig config = PATIENT.withBulkhead(BulkheadConfig.defaults().withPerHostMax(4));
 
-        callAtOnce(ledger(caller(config, server.port())), 40, "slow");
+        callAtOnce(ledger(caller(config, server.port())), 40, 4);
     }
 
     @Test
