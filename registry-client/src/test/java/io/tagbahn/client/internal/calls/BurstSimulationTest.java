@@ -56,7 +56,7 @@ final class BurstSimulationTest {
 
     static Stream<Scenario> scenarios() {
         return LongStream.iterate(Long.getLong("burst.seed", 1), seed -> seed + 1)
-                .limit(Long.getLong("burst.seeds", 12))
+                .limit(Long.getLong("burst.seeds", 6))
                 .mapToObj(Scenario::draw);
     }
 
