@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.stream.Stream;
 
-/** The fixtures that a released build produced. docs/reference/releasing.md says how to record them. */
+/** The fixtures that a released build produced. CONTRIBUTING.md says how to record them. */
 final class Released {
 
     static final String END_OF_EXPORT = "# end of export\n";

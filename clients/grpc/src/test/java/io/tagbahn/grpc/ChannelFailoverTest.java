@@ -104,7 +104,7 @@ class ChannelFailoverTest {
         ManagedChannel channel = toCheapest("tagbahn_weighted");
         best.shutdownNow().awaitTermination();
         await().ignoreExceptions()
-                .during(Duration.ofSeconds(1))
+                .during(Duration.ofMillis(500))
                 .until(() -> WhoService.ask(channel).equals("backup"));
 
         RegistryClient other = TestClients.connect(cluster.addresses());

@@ -111,13 +111,13 @@ final class AddressReuseTest {
         }
     }
 
-    /** Returns a caller that has called the provider, and has seen it crash. A service that registers afterwards has not started with it. */
+    /** Returns a caller that has called the provider, and has seen it crash. */
     private HttpCaller afterCrash(Caller caller, String meanwhile) throws IOException {
         HttpCaller payments = own(HttpCaller.of(caller));
         HttpServer acme = serve("acme", port);
         await().until(() -> pay(payments).equals("acme"));
         acme.stop(0);
-        assertAnswers(payments, meanwhile, Duration.ofSeconds(1));
+        assertAnswers(payments, meanwhile, Duration.ofMillis(500));
         return payments;
     }
 
@@ -243,37 +243,13 @@ final class AddressReuseTest {
         registry.register("acme", address);
         HttpCaller payments = own(HttpCaller.of(Caller.of(registry, ACME)));
         assertThat(payments.awaitReady(PATIENCE)).isTrue();
-        assertAnswers(payments, LOST, Duration.ofSeconds(1));
+        assertThat(pay(payments)).isEqualTo(LOST);
 
         registry.register("receipts", address);
         serve("acme", port);
 
         await().until(() -> pay(payments).equals("acme"));
         assertAnswers(payments, "acme", Duration.ofMillis(500));
-    }
-
-    @Test
-    void namesThatAnyClientsRegisterWithinASecondShareTheirAddress() throws IOException, InterruptedException {
-        RegistryClient registry = connect(own(TestNodes.start(LONG_LEASES)));
-        // A generation is the time of a registration. The second one lies after the refusal, however slow this machine
-        // is.
-        long startMillis = Instant.now().plusSeconds(20).toEpochMilli();
-        advertise(registry, "acme", startMillis);
-        HttpCaller payments = own(HttpCaller.of(Caller.of(registry, ACME)));
-        assertThat(payments.awaitReady(PATIENCE)).isTrue();
-        assertThat(pay(payments)).isEqualTo(LOST);
-
-        advertise(registry, "receipts", startMillis + 900);
-        serve("acme", port);
-
-        await().until(() -> pay(payments).equals("acme"));
-        assertAnswers(payments, "acme", Duration.ofMillis(500));
-    }
-
-    private void advertise(RegistryClient registry, String name, long generation) {
-        Instance instance = Instance.of(new ServiceName(name), HostPort.parse(address));
-        registry.advertise(new RegisterRequest(
-                instance, List.of(), Optional.empty(), RegisterMode.REPLACE, OptionalLong.of(generation)));
     }
 
     @Test

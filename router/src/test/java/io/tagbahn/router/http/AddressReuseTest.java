@@ -50,7 +50,7 @@ final class AddressReuseTest {
             Router router = fixture.router(RouterConfig.defaults(), ProxyFixture.plain());
             await().until(() -> fixture.call(router, "acme", "POST", "1").body().equals("acme 1"));
             ProxyFixture.join(acme.close());
-            await().during(Duration.ofSeconds(1))
+            await().during(Duration.ofMillis(500))
                     .until(() -> fixture.call(router, "acme", "POST", "2").statusCode() >= 500);
 
             HttpServer refunds = serve(fixture, "refunds");

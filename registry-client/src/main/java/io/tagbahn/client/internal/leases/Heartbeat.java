@@ -40,8 +40,8 @@ public final class Heartbeat {
     private static final Duration INTERVAL_MIN = Duration.ofMillis(10);
     private static final Duration EARLY_RENEWAL = Duration.ofSeconds(2);
 
-    /** The registry assumes that services which register at one address within this time belong to one process. */
-    private static final Duration STARTED_TOGETHER = Duration.ofSeconds(1);
+    /** Limits the immediate renewals that a process with many names causes. */
+    private static final Duration CONFIRMATION_PAUSE = Duration.ofSeconds(1);
 
     private static final Logger log = LoggerFactory.getLogger(Heartbeat.class);
 
@@ -71,7 +71,7 @@ public final class Heartbeat {
         this.timing = timing;
         this.leases = leases;
         this.registrar = registrar;
-        this.confirmedAddressNanos = timing.nowNanos() - STARTED_TOGETHER.toNanos();
+        this.confirmedAddressNanos = timing.nowNanos() - CONFIRMATION_PAUSE.toNanos();
     }
 
     /** Ensures a heartbeat within the interval of a newly granted lease, even if the next one was due later. */
@@ -102,12 +102,10 @@ public final class Heartbeat {
         if (leases.size() > LEASES_PER_CALL_MAX
                 || leases.all().stream()
                         .flatMap(lease -> lease.accepted.stream())
-                        .noneMatch(earlier -> earlier.mayShareAddressWith(added)
-                                && Math.abs(added.generation() - earlier.generation())
-                                        >= STARTED_TOGETHER.toMillis())) {
+                        .noneMatch(earlier -> earlier.mayShareAddressWith(added))) {
             return;
         }
-        if (timing.nowNanos() - confirmedAddressNanos < STARTED_TOGETHER.toNanos()) {
+        if (timing.nowNanos() - confirmedAddressNanos < CONFIRMATION_PAUSE.toNanos()) {
             beatSoon();
         } else {
             confirmedAddressNanos = timing.nowNanos();

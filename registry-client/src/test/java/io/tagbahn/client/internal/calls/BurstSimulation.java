@@ -49,6 +49,8 @@ final class BurstSimulation {
 
     int mostAtOneHost;
     int mostInFlight;
+    /** When a host of the best provider last got a call while it had none. */
+    double lastWoken;
 
     private final SteppedTime time = new SteppedTime(0);
     private final TestingHosts feed = new TestingHosts();
@@ -136,6 +138,9 @@ final class BurstSimulation {
     private CompletableFuture<String> serve(Call call, Instance host) {
         call.sent = now();
         call.provider = FailoverSimulation.providerOf(host);
+        if (call.provider == 0 && inFlight.getOrDefault(host, 0) == 0) {
+            lastWoken = now();
+        }
         mostAtOneHost = Math.max(mostAtOneHost, inFlight.merge(host, 1, Integer::sum));
         mostInFlight = Math.max(
                 mostInFlight,

@@ -137,11 +137,11 @@ final class BurstSimulationTest {
         double timeout = scenario.generousTimeout();
         BurstSimulation simulation = scenario.start(timeout);
         simulation.latency = 1e6;
-        double silentAt = simulation.now() + timeout / 4;
 
         simulation.steady(scenario.clients(), scenario.clients() / (timeout * simulation.random.nextDouble(0.01, 0.9)));
         simulation.pass(timeout);
 
+        double silentAt = simulation.lastWoken + timeout / 4;
         int hung = Math.min(scenario.clients(), scenario.concurrency());
         assertThat(count(simulation.calls, Call::isLost))
                 .as("lost calls in %s", scenario)

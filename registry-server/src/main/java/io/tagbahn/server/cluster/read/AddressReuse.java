@@ -89,8 +89,7 @@ public final class AddressReuse {
      * Once the instance has missed a heartbeat, registrations since its last one count too, because a service may register before it listens.
      *
      * <p>A service that has shared the address with the live instance never counts, because it may just be the first to register after their
-     * process has restarted. Nor does one that registered together with the instance, because their process may not have been listening yet.
-     * A persistent instance is never displaced, because it has no lease to renew.
+     * process has restarted. A persistent instance is never displaced, because it has no lease to renew.
      *
      * @param record the record with the instance's id
      * @param refusedAtMillis the time of the first refusal, on the same clock as {@code nowMillis}
@@ -138,8 +137,7 @@ public final class AddressReuse {
             services.addAll(known.services());
         }
         others.stream()
-                .filter(other -> other.generation() < aliveAtMillis
-                        || Math.abs(other.generation() - own.generation()) < STARTED_TOGETHER_MILLIS)
+                .filter(other -> other.generation() < aliveAtMillis)
                 .map(Service::new)
                 .forEach(services::add);
         if (!services.isEmpty()) {

@@ -29,14 +29,14 @@ public final class AdmissionSettings {
             "400ms",
             Duration.ofMillis(1),
             Duration.ofMinutes(1),
-            "Longest queueing delay of a request; half of it for listings and watches.");
+            "Longest queueing delay of a request; half of it for listings and watches. Keep it well below callers' deadlines.");
 
     public static final Setting<Duration> CRITICAL_DELAY_MAX = Setting.duration(
             "admission.critical-delay-max",
             "2s",
             Duration.ofMillis(1),
             Duration.ofMinutes(1),
-            "Longest queueing delay of registrations, heartbeats, deregistrations and status overrides.");
+            "Longest queueing delay of registrations, heartbeats, deregistrations and status overrides. Keep it well below the lease length.");
 
     public static final Setting<Integer> QUOTA_RATE = Setting.count(
             "quota.calls-per-second",
