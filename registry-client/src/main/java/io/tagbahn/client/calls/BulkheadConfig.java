@@ -6,12 +6,12 @@ import io.tagbahn.client.internal.config.Ranges;
 import java.time.Duration;
 
 /**
- * Concurrency limits of one {@link Caller}, so that a slow service cannot tie up all of the application's threads. A
+ * Concurrency limits of one {@link Caller}, so that it cannot flood a slow service. Further calls wait, and a blocking one keeps its thread. A
  * value outside its range causes an {@link IllegalArgumentException}.
  *
  * @param callsMax calls in flight, of which a selector's best providers leave a quarter to their backups; 1 to 100,000, default 256
  * @param waitingMax calls that may wait for either limit; further calls take a backup or are rejected; 0 to 100,000, default 10,000
- * @param waitMax how long a call may wait, though never for more than three quarters of its timeout; 0 to 1 h, default 1 h
+ * @param waitMax how long a call may wait; 0 to 1 h. The default, 1 h, leaves that to the call's timeout and the hosts' responses
  * @param perHostMax calls in flight per host; 1 to 100,000, default 64
  */
 public record BulkheadConfig(int callsMax, int waitingMax, Duration waitMax, int perHostMax) {

@@ -2,6 +2,7 @@
 package io.tagbahn.client.internal.calls;
 
 import io.tagbahn.client.calls.BulkheadConfig;
+import io.tagbahn.client.internal.config.Limits;
 import io.tagbahn.client.resilience.PeakEwma;
 import io.tagbahn.concurrent.Scheduler;
 import java.time.Duration;
@@ -19,17 +20,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the calls in flight, in all and at each host. One bounded queue holds the calls that wait for either limit, oldest first. A call
+ * Limits the calls in flight, in all and at each host. One bounded queue holds the calls that wait for either limit, earliest deadline first. A call
  * that waits for a host holds no slot, and delays no call to other hosts. Thread-safe: its lock also guards the places.
  */
 final class Bulkhead {
 
-    private static final Duration PEAK_DECAY = Duration.ofSeconds(5);
+    /** Short, so that the slow first calls of a new JVM cost no later ones. */
+    private static final Duration PEAK_DECAY = Duration.ofSeconds(1);
     /** A waiting call keeps this multiple of the peak duration of calls for its attempts. */
-    private static final double RESERVE_TIMES = 3;
+    private static final double RESERVE_TIMES = 2;
 
+    final int perHostMax;
     private final int slots;
-    private final int perHostMax;
     private final int waitingMax;
     private final long waitMaxNanos;
     private final Scheduler timer;
@@ -91,15 +93,15 @@ final class Bulkhead {
             change.run();
             while (waiting > 0 && (free > 0 || isClosed)) {
                 long now = nanos.getAsLong();
-                Optional<Place> oldest = lanes.values().stream()
+                Optional<Place> first = lanes.values().stream()
                         .map(NavigableSet::first)
                         .filter(place -> place.blockedNanos(now) <= 0)
-                        .min(Place.BY_ARRIVAL);
-                if (oldest.isEmpty()) {
+                        .min(Place.BY_DEADLINE);
+                if (first.isEmpty()) {
                     break;
                 }
                 resumed = resumed.isEmpty() ? new ArrayList<>() : resumed;
-                resumed.add(oldest.get().resume(now));
+                resumed.add(first.get().resume(now));
             }
         }
         resumed.forEach(Runnable::run);
@@ -111,7 +113,10 @@ final class Bulkhead {
     /** One call's slot, or its place in the queue. */
     final class Place {
 
-        private static final Comparator<Place> BY_ARRIVAL = Comparator.comparingLong(place -> place.arrival);
+        private static final Comparator<Place> BY_DEADLINE = (one, other) -> Long.signum(
+                one.deadlineNanos == other.deadlineNanos
+                        ? one.arrival - other.arrival
+                        : one.deadlineNanos - other.deadlineNanos);
 
         private final long deadlineNanos;
         /** The order in which the calls first had to wait, or 0 if this one has not. */
@@ -173,7 +178,7 @@ final class Bulkhead {
                 releaseSlot(/* isProgress= */ true);
                 wait = next;
                 waiting++;
-                lanes.computeIfAbsent(next.lane(), _ -> new TreeSet<>(BY_ARRIVAL))
+                lanes.computeIfAbsent(next.lane(), _ -> new TreeSet<>(BY_DEADLINE))
                         .add(this);
             }
             review();
@@ -191,15 +196,7 @@ final class Bulkhead {
                 }
                 long now = nanos.getAsLong();
                 long blockedNanos = blockedNanos(now);
-                long quarterNanos = (deadlineNanos - waitedFromNanos) / 4;
-                long slotsSilentNanos = isQuiet ? now - quietSinceNanos : 0;
-                // Under a lasting overload, calls would otherwise be sent with too little time left, and all would time
-                // out.
-                long reserveNanos =
-                        Math.clamp((long) (RESERVE_TIMES * peak.now(now, PEAK_DECAY)), quarterNanos, 3 * quarterNanos);
-                long leftNanos = Math.min(
-                        Math.min(deadlineNanos - reserveNanos - now, waitedFromNanos + waitMaxNanos - now),
-                        blockedNanos > 0 ? blockedNanos : quarterNanos - slotsSilentNanos);
+                long leftNanos = Math.min(waitedFromNanos + waitMaxNanos - now, usefulNanos(blockedNanos, now));
                 if (blockedNanos <= 0 && (free > 0 || isClosed)) {
                     ending.add(resume(now));
                 } else if (leftNanos <= 0) {
@@ -210,6 +207,21 @@ final class Bulkhead {
                 }
             }
             ending.forEach(Runnable::run);
+        }
+
+        /** Returns how much longer waiting makes sense. For a slot, a configured {@code waitMax} replaces this judgement. */
+        private long usefulNanos(long blockedNanos, long now) {
+            if (blockedNanos <= 0 && waitMaxNanos < Limits.TIME_MAX.toNanos()) {
+                return deadlineNanos - now;
+            }
+            long quarterNanos = (deadlineNanos - waitedFromNanos) / 4;
+            // Under a lasting overload, calls would otherwise be sent with too little time left, and all would time
+            // out.
+            long reserveNanos =
+                    Math.clamp((long) (RESERVE_TIMES * peak.now(now, PEAK_DECAY)), quarterNanos, 3 * quarterNanos);
+            long untilSilentNanos =
+                    blockedNanos > 0 ? blockedNanos : quarterNanos - (isQuiet ? now - quietSinceNanos : 0);
+            return Math.min(deadlineNanos - reserveNanos - now, untilSilentNanos);
         }
 
         private long blockedNanos(long now) {

@@ -162,7 +162,8 @@ final class GuardedCall<T> {
     }
 
     private void giveUpWaiting() {
-        executor.execute(() -> refuseAsTooMany("are in flight, and none has ended in time for this one"));
+        executor.execute(() -> refuseAsTooMany(
+                "are in flight, and this one can wait no longer; raise its timeout or the bulkhead's limits"));
     }
 
     private void refuseAsTooMany(String state) {

@@ -172,7 +172,7 @@ final class HostPicker {
     private boolean mayTake(TrackedHost host, HostSet hosts, HostWait call, long now) {
         return call.failover().permits(host, hosts.ranking())
                 && bulkhead.hasRoom(host)
-                && !call.hasGivenUpOn(host, now);
+                && !call.hasGivenUpOn(host, bulkhead, now);
     }
 
     /** One search among the hosts of one priority. */

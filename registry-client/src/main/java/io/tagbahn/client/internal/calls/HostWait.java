@@ -43,9 +43,15 @@ record HostWait(
         return isPatient() && set.at(priority).anyOwn(matches.and(host -> nanosFor(host, set, now) > 0));
     }
 
-    /** Returns whether the call has waited for a host in vain. It then does not take the room that a timeout there has made. */
-    boolean hasGivenUpOn(TrackedHost host, long now) {
-        return hasWaited && host.silentNanos(now) >= silenceMaxNanos(host);
+    /**
+     * Returns whether the call has waited in vain for one of its best hosts. It then does not take the room that a timeout there has made.
+     * A few silent calls may be long polls.
+     */
+    boolean hasGivenUpOn(TrackedHost host, Bulkhead bulkhead, long now) {
+        return hasWaited
+                && host.load() >= bulkhead.perHostMax / 2
+                && host.silentNanos(now) >= silenceMaxNanos(host)
+                && hosts.get().anyOwn(host::equals);
     }
 
     private long silenceMaxNanos(TrackedHost host) {
@@ -63,7 +69,7 @@ record HostWait(
                 long nanos = nanosFor(host, set, now);
                 // A hung host also gains room, as its calls time out or are cancelled.
                 boolean mayHang = host.pending() > 0 && host.respondedNanos() - fromNanos < 0;
-                if (nanos > 0 && hasShare && bulkhead.hasRoom(host) && !mayHang && !hasGivenUpOn(host, now)) {
+                if (nanos > 0 && hasShare && bulkhead.hasRoom(host) && !mayHang && !hasGivenUpOn(host, bulkhead, now)) {
                     return new State(0, host);
                 }
                 longest = Math.max(longest, nanos);
@@ -82,9 +88,10 @@ record HostWait(
             return 0;
         }
         long silentNanos = host.silentNanos(now);
-        if (!isPatient()) {
-            return quarterNanos - silentNanos;
-        }
-        return Math.min(fromNanos + patienceNanos - now, silenceMaxNanos(host) - silentNanos);
+        long waitedNanos = now - fromNanos;
+        long spareNanos = 4 * quarterNanos - waitedNanos - 2 * host.usualNanos(); // the attempt needs the rest
+        return isPatient()
+                ? Math.min(spareNanos, Math.min(patienceNanos - waitedNanos, silenceMaxNanos(host) - silentNanos))
+                : Math.min(spareNanos, quarterNanos - silentNanos);
     }
 }

@@ -150,7 +150,9 @@ final class HttpAttempt<T> implements BodyHandler<T> {
      */
     CompletionStage<Integer> send(HttpClient client, HttpTransport transport) throws InterruptedException {
         try {
-            if (!isJdkClient && address.host().address().isPresent()) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            } else if (!isJdkClient && address.host().address().isPresent()) {
                 sendHere(client);
             } else {
                 sendAsync(client, transport);

@@ -24,7 +24,7 @@ public final class HttpTransport {
     private static final Duration LAST_CONNECT_MIN = Duration.ofSeconds(3);
 
     /** Further exchanges get virtual threads. The first ones do not, so that they go on while the application occupies every carrier. */
-    private static final int EXCHANGE_WORKERS_MAX = 64;
+    private static final int EXCHANGE_WORKERS_MAX = 256;
 
     private final Optional<Duration> clientsConnectTimeout;
     private final boolean ownsClient;

@@ -297,6 +297,10 @@ final class TrackedHost {
         return pending.get() == 0 ? 0 : nowNanos - quietSinceNanos;
     }
 
+    long usualNanos() {
+        return usualNanos;
+    }
+
     /** Returns the silence that a working host would not keep, which is a second or more. It is unknown before the first answer. */
     OptionalLong longSilenceNanos() {
         return usualNanos == 0

@@ -47,6 +47,8 @@ final class BurstSimulation {
     /** How long the hosts of the best provider take, on average. */
     double latency;
 
+    double backupLatency;
+
     int mostAtOneHost;
     int mostInFlight;
     /** When a host of the best provider last got a call while it had none. */
@@ -55,16 +57,17 @@ final class BurstSimulation {
     private final SteppedTime time = new SteppedTime(0);
     private final TestingHosts feed = new TestingHosts();
     private final Map<Instance, Integer> inFlight = new HashMap<>();
-    private final double backupLatency;
+    private final double timeout;
     private final Shape shape;
     private final Caller caller;
 
     BurstSimulation(long seed, Shape shape, double latency, double timeout) {
         this.random = new SplittableRandom(seed);
         this.shape = shape;
+        this.timeout = timeout;
         this.latency = latency;
         this.backupLatency = latency;
-        this.caller = feed.caller(CallerConfig.defaults().withTimeout(seconds(timeout)), time, random.split());
+        this.caller = feed.caller(CallerConfig.defaults(), time, random.split());
     }
 
     /** Lists the hosts of the best provider, and one host for each backup. */
@@ -126,10 +129,15 @@ final class BurstSimulation {
     }
 
     Call call() {
+        return call(timeout);
+    }
+
+    Call call(double ownTimeout) {
         Call call = new Call();
         calls.add(call);
         call.started = now();
-        call.result = caller.callAsync(Idempotency.NOT_IDEMPOTENT, host -> serve(call, host.instance()))
+        call.result = caller.callAsync(
+                        seconds(ownTimeout), Idempotency.NOT_IDEMPOTENT, host -> serve(call, host.instance()))
                 .toCompletableFuture();
         var _ = call.result.whenComplete((_, _) -> call.ended = now());
         return call;

@@ -188,6 +188,60 @@ final class BurstSimulationTest {
         assertThat(calls.get(5 * 64).waited()).isEqualTo(0.25);
     }
 
+    @ParameterizedTest
+    @MethodSource("scenarios")
+    void callThatNeedsMostOfItsTimeTakesABackupAtOnce(Scenario scenario) {
+        double timeout = scenario.latency() * new SplittableRandom(scenario.seed()).nextDouble(1.05, 1.3);
+        BurstSimulation simulation = new BurstSimulation(scenario.seed(), Shape.CONSTANT, scenario.latency(), timeout)
+                .deploy(scenario.replicas(), 1);
+        simulation.burst(60);
+        simulation.pass(timeout);
+
+        List<Call> calls = simulation.burst(Math.min(192, 64 * scenario.replicas()) + 64);
+        simulation.pass(timeout);
+
+        assertThat(count(calls, Call::isLost)).as("lost calls in %s", scenario).isZero();
+    }
+
+    @ParameterizedTest
+    @MethodSource("scenarios")
+    void callWithLittleTimeOvertakesThoseWithMore(Scenario scenario) {
+        BurstSimulation simulation = new BurstSimulation(scenario.seed(), Shape.CONSTANT, scenario.latency(), 1_000)
+                .deploy(scenario.replicas(), 0);
+        simulation.burst(256 * 10);
+
+        Call urgent = simulation.call(6 * scenario.latency());
+        simulation.pass(1_000);
+
+        assertThat(urgent.isLost()).as("in %s", scenario).isFalse();
+        assertThat(count(simulation.calls, Call::isLost)).isZero();
+    }
+
+    @Test
+    void slowStartOfAProviderCostsNoCallOfABurst() {
+        BurstSimulation simulation = new BurstSimulation(1, Shape.CONSTANT, 4, 20).deploy(1, 0);
+        List<Call> calls = simulation.burst(2_000);
+
+        simulation.latency = 0.3;
+        simulation.pass(20);
+
+        assertThat(count(calls, Call::isLost)).isZero();
+    }
+
+    @Test
+    void backupThatHoldsALongPollTakesTheCallsThatHaveWaited() {
+        BurstSimulation simulation = new BurstSimulation(1, Shape.CONSTANT, 0.4, 1).deploy(0, 1);
+        simulation.backupLatency = 30;
+        assertThat(simulation.call(60).provider).isOne();
+        simulation.backupLatency = 0.05;
+        simulation.deploy(1, 1).pass(3);
+
+        List<Call> calls = simulation.burst(120);
+        simulation.pass(1);
+
+        assertThat(count(calls, Call::isLost)).isZero();
+    }
+
     @Test
     void waitingCallsFollowTheHostsAsTheyChange() {
         BurstSimulation simulation = new BurstSimulation(1, Shape.CONSTANT, 0.1, 20).deploy(1, 1);

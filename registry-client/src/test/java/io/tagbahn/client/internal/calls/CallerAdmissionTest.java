@@ -79,6 +79,21 @@ final class CallerAdmissionTest extends CallerFixture {
     }
 
     @Test
+    void configuredWaitForASlotHoldsWhileSlowCallsRun() {
+        BulkheadConfig serial = new BulkheadConfig(1, 10, Duration.ofSeconds(1), 64);
+        Caller caller = callerOf(1, CallerConfig.defaults().withBulkhead(serial));
+        CompletableFuture<String> stage = new CompletableFuture<>();
+        caller.callAsync(Idempotency.IDEMPOTENT, host -> stage);
+        CompletableFuture<String> waits = call(caller, Idempotency.IDEMPOTENT, this::answering);
+
+        time.pass(Duration.ofMillis(900));
+        stage.complete("first");
+        time.pass(Duration.ofMillis(1));
+
+        assertThat(waits).isCompletedWithValue("page");
+    }
+
+    @Test
     void releasedPermitGoesToAWaitingCall() {
         BulkheadConfig one = BulkheadConfig.defaults().withCallsMax(1);
         Caller caller = callerOf(1, CallerConfig.defaults().withBulkhead(one));

@@ -93,6 +93,23 @@ final class InterruptedCallsTest {
     }
 
     @Test
+    void threadThatIsAlreadyInterruptedSendsNoRequest() throws Exception {
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create("http://books/")).build();
+        try (HttpCaller books = HttpCaller.of(caller(CallerConfig.unguarded()))) {
+            for (int i = 0; i < 500; i++) {
+                Thread.currentThread().interrupt();
+                var _ = catchThrowable(() -> books.send(request, BodyHandlers.discarding()));
+                assertThat(Thread.interrupted()).isTrue();
+            }
+        }
+        try (Socket last = new Socket(server.getInetAddress(), server.getLocalPort());
+                Socket first = server.accept()) {
+            assertThat(first.getPort()).as("the first connection").isEqualTo(last.getLocalPort());
+        }
+    }
+
+    @Test
     void interruptNearTheTimeoutOfARequestStaysSet() throws Exception {
         AtomicInteger lost = new AtomicInteger();
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://books/"))
