@@ -234,11 +234,12 @@ public final class Description {
      * @since 0.10.0
      */
     public List<String> check(Collection<Ontology> ontologies) {
-        ShapeCheck shapes = ShapeCheck.of(ontologies);
-        checkAxioms(shapes.closure(), MemoryBudget.UNLIMITED);
+        TermClosure closure = TermClosure.of(ontologies);
+        ShapeCheck shapes = ShapeCheck.of(ontologies, closure);
+        checkAxioms(closure, MemoryBudget.UNLIMITED);
         ShapeCheck.Verdict verdict = shapes.judge(tags, prefixes);
         verdict.enforce();
-        List<String> ofTerms = shapes.closure().warnings(tags).stream()
+        List<String> ofTerms = closure.warnings(tags).stream()
                 .map(warning -> DescriptionText.withOriginalNames(warning.message()))
                 .toList();
         return Stream.of(shapes.warnings(), verdict.warnings(), ofTerms)

@@ -7,8 +7,8 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Literal;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Term;
-import io.tagbahn.semantics.internal.FactInput;
 import io.tagbahn.semantics.internal.Jena;
+import io.tagbahn.semantics.internal.TagTriples;
 import io.tagbahn.semantics.internal.rules.PredicateSet;
 import io.tagbahn.semantics.internal.sparql.BoundValues;
 import io.tagbahn.semantics.internal.sparql.CheckedQuery;
@@ -314,7 +314,7 @@ public final class SparqlSelector implements HostQuery {
 
     private static Term checked(Term term) {
         checkLength(term.ntriples());
-        if (term instanceof Literal && !FactInput.isComparable(FactInput.nodeOf(term))) {
+        if (term instanceof Literal && !TagTriples.isComparable(TagTriples.nodeOf(term))) {
             throw new InvalidArgument("value", "the value is ill-typed, NaN or infinite");
         }
         return term;
@@ -378,7 +378,7 @@ public final class SparqlSelector implements HostQuery {
     @Internal
     public SortedMap<String, String> values() {
         SortedMap<String, String> turtle = new TreeMap<>();
-        values.forEach((variable, term) -> turtle.put(variable, query.format(FactInput.nodeOf(term))));
+        values.forEach((variable, term) -> turtle.put(variable, query.format(TagTriples.nodeOf(term))));
         return turtle;
     }
 
@@ -392,7 +392,7 @@ public final class SparqlSelector implements HostQuery {
         SortedMap<String, String> turtle = new TreeMap<>();
         values.forEach((variable, term) -> turtle.put(
                 variable,
-                term instanceof Iri iri && isShown.test(iri.value()) ? query.format(FactInput.nodeOf(term)) : HIDDEN));
+                term instanceof Iri iri && isShown.test(iri.value()) ? query.format(TagTriples.nodeOf(term)) : HIDDEN));
         return turtle;
     }
 
@@ -488,7 +488,7 @@ public final class SparqlSelector implements HostQuery {
         for (String variable : query.selected()) {
             Term term = found.getOrDefault(variable, values.get(variable));
             if (term instanceof Literal && !found.containsKey(variable)) {
-                term = BoundValues.toTerm(CanonicalTerms.of(FactInput.nodeOf(term)));
+                term = BoundValues.toTerm(CanonicalTerms.of(TagTriples.nodeOf(term)));
             }
             if (term != null) {
                 row.put(variable, term);

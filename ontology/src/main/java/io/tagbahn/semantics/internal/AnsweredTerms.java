@@ -8,9 +8,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /** Lists the query terms that an advertised tag or term matches under a closure, in N-Triples syntax. */
-record AnsweredTerms(TermClosure closure) {
+public record AnsweredTerms(TermClosure closure) {
 
-    static final String EXCHANGED = " (exchanged)";
+    public static final String EXCHANGED = " (exchanged)";
 
     Set<String> byTag(Tag tag) {
         Set<String> found = new HashSet<>();
@@ -39,7 +39,7 @@ record AnsweredTerms(TermClosure closure) {
         return found;
     }
 
-    Set<String> matchedBy(Iri term) {
+    public Set<String> matchedBy(Iri term) {
         Set<String> found = new HashSet<>();
         addAbove(term.value(), closure.terms(), found);
         // A leaf does not have the types of its parents, which the order of predicates leaves out.
@@ -59,7 +59,7 @@ record AnsweredTerms(TermClosure closure) {
         }
     }
 
-    Set<String> matchedByPredicate(Iri term) {
+    public Set<String> matchedByPredicate(Iri term) {
         Set<String> found = new HashSet<>();
         add(found, term.value(), "");
         int node = closure.node(term);

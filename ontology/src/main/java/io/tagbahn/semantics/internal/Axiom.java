@@ -24,7 +24,7 @@ public record Axiom(AxiomKind kind, String subject, String object) implements Co
     }
 
     /** Returns the axiom in N-Triples terms. */
-    String ntriples() {
+    public String ntriples() {
         return term(subject) + " <" + kind.predicate() + "> " + term(object);
     }
 
@@ -32,7 +32,7 @@ public record Axiom(AxiomKind kind, String subject, String object) implements Co
      * Returns whether the axiom places this term under another, and so changes the results of queries for that other
      * term.
      */
-    boolean narrows(String name) {
+    public boolean narrows(String name) {
         return switch (kind.effect()) {
             case BELOW, INSTANCE -> name.equals(subject);
             case ABOVE -> name.equals(object);

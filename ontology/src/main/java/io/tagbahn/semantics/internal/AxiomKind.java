@@ -23,7 +23,7 @@ public enum AxiomKind {
     EXACT_MATCH(Vocabulary.SKOS + "exactMatch", Effect.EQUAL);
 
     /** How an axiom's subject relates to its object. */
-    enum Effect {
+    public enum Effect {
         /** Narrower. */
         BELOW,
         /** Broader. */
@@ -43,11 +43,11 @@ public enum AxiomKind {
         this.effect = effect;
     }
 
-    String predicate() {
+    public String predicate() {
         return predicate;
     }
 
-    Effect effect() {
+    public Effect effect() {
         return effect;
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Selects the axioms that one ontology contributes to a closure, and collects warnings about the others. */
-final class AxiomReader {
+public final class AxiomReader {
 
     /** Maximum warnings of one kind per document. */
     static final int WARNINGS_MAX = 20;
@@ -24,22 +24,22 @@ final class AxiomReader {
     private final List<Axiom> foreign = new ArrayList<>();
 
     /** @param blankPrefix keeps this document's blank nodes distinct from those of other documents */
-    AxiomReader(Ontology ontology, OntologyScope scope, String blankPrefix) {
+    public AxiomReader(Ontology ontology, OntologyScope scope, String blankPrefix) {
         this.ontology = ontology;
         this.scope = scope;
         this.blankPrefix = blankPrefix;
     }
 
-    AxiomReader read() {
+    public AxiomReader read() {
         ontology.stated().axioms().forEach(this::accept);
         return this;
     }
 
-    List<Axiom> axioms() {
+    public List<Axiom> axioms() {
         return axioms;
     }
 
-    List<Axiom> omitted() {
+    public List<Axiom> omitted() {
         return omitted;
     }
 
@@ -87,7 +87,7 @@ final class AxiomReader {
         return !subjectIsOwn && !objectIsOwn && !placesName;
     }
 
-    boolean isOwn(String name) {
+    public boolean isOwn(String name) {
         return Axiom.isBlank(name) || ontology.owns(name);
     }
 

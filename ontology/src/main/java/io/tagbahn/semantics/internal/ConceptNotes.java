@@ -33,15 +33,15 @@ public record ConceptNotes(
         Set<String> conceptTags,
         Map<String, List<String>> deprecated) {
 
-    static final String CONCEPT_TAG = "urn:tagbahn:conceptTag";
+    public static final String CONCEPT_TAG = "urn:tagbahn:conceptTag";
 
-    static final int SYNONYMS_MAX = 100;
-    static final int TEXT_CHARS_MAX = 255;
+    public static final int SYNONYMS_MAX = 100;
+    public static final int TEXT_CHARS_MAX = 255;
 
     /** The spellings of {@code xsd:boolean}'s true. */
     private static final Set<String> TRUE = Set.of("true", "1");
 
-    static final Comparator<Node> ENGLISH_FIRST = Comparator.comparing(
+    public static final Comparator<Node> ENGLISH_FIRST = Comparator.comparing(
                     (Node text) -> !text.getLiteralLanguage().isEmpty()
                             && !text.getLiteralLanguage().startsWith("en"))
             .thenComparing(Node::getLiteralLexicalForm);

@@ -58,7 +58,7 @@ public final class Concepts {
         return new Concepts(other, table);
     }
 
-    static Optional<Iri> iri(String text) {
+    public static Optional<Iri> iri(String text) {
         try {
             return Optional.of(new Iri(text));
         } catch (InvalidArgument e) {
@@ -116,7 +116,7 @@ public final class Concepts {
     }
 
     /** Expands {@code prefix:name} with each namespace that an ontology declares for the prefix. */
-    List<Iri> expansions(String text) {
+    public List<Iri> expansions(String text) {
         int colon = text.indexOf(':');
         if (colon < 0 || text.startsWith("//", colon + 1)) {
             return List.of();
@@ -155,7 +155,7 @@ public final class Concepts {
         return find(text).orElseThrow(() -> unknownBriefly(text));
     }
 
-    String ambiguity(String name, List<Iri> candidates) {
+    public String ambiguity(String name, List<Iri> candidates) {
         String shown = candidates.stream()
                 .limit(CANDIDATES_SHOWN_MAX)
                 .map(iri -> prefixedName(iri)
@@ -226,7 +226,7 @@ public final class Concepts {
      *
      * @throws InvalidArgument with field {@code pattern} if the name is unknown or ambiguous
      */
-    Iri term(String name) {
+    public Iri term(String name) {
         List<Iri> named = candidates(name);
         if (name.indexOf(':') < 0
                 && named.stream().noneMatch(concept -> shortName(concept).equals(name))) {

@@ -18,7 +18,7 @@ public final class CpuClock {
     }
 
     /** Counts CPU time that another thread has spent on behalf of the current one. */
-    static void addDelegated(long nanos) {
+    public static void addDelegated(long nanos) {
         DELEGATED_NANOS.set(DELEGATED_NANOS.get() + nanos);
     }
 

@@ -73,7 +73,7 @@ public final class DefinitionChange {
     private final Map<String, Set<String>> populated = new HashMap<>();
 
     private final Map<Side, StatedFacts> readers = new EnumMap<>(Side.class);
-    private final Map<Side, List<StatedFacts.Fact>> facts = new EnumMap<>(Side.class);
+    private final Map<Side, List<StatedFact>> facts = new EnumMap<>(Side.class);
 
     /**
      * @param factTerms the terms whose {@link #facts} are kept
@@ -118,7 +118,7 @@ public final class DefinitionChange {
     }
 
     /** Returns what the documents state with the chosen terms. */
-    public List<StatedFacts.Fact> facts(Side side) {
+    public List<StatedFact> facts(Side side) {
         return facts.computeIfAbsent(side, _ -> new ArrayList<>());
     }
 

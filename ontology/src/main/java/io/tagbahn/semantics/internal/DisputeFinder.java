@@ -42,7 +42,7 @@ final class DisputeFinder {
     private final OwnStatements own;
     private final SharedFacts shared;
     private final Versions versions;
-    private final TagReasoner reasoner;
+    private final Premises premises;
     private final Twins twins;
 
     private final Set<Node> named = new HashSet<>();
@@ -55,9 +55,9 @@ final class DisputeFinder {
 
     private final Map<String, DisputableFacts> byQuery = new ConcurrentHashMap<>();
 
-    DisputeFinder(Graph graph, OwnStatements own, Versions versions, TagReasoner reasoner) {
+    DisputeFinder(Graph graph, OwnStatements own, Versions versions, Premises premises) {
         this.graph = graph;
-        this.reasoner = reasoner;
+        this.premises = premises;
         this.twins = new Twins(graph, own);
         this.own = own;
         this.shared = own.shared();
@@ -125,7 +125,7 @@ final class DisputeFinder {
 
     private boolean hasOneValueEach(Node resource) {
         List<String> statements = shared.readAbout(resource);
-        return statements.stream().map(FactInput::predicateOf).distinct().count() == statements.size();
+        return statements.stream().map(TagTriples::predicateOf).distinct().count() == statements.size();
     }
 
     DisputableFacts disputable(SparqlSelector selector) {
@@ -228,14 +228,14 @@ final class DisputeFinder {
         for (Node subject :
                 ofShared.stream().map(Triple::getSubject).filter(Node::isURI).collect(Collectors.toSet())) {
             for (String statement : shared.readAbout(synonyms.nameOf(subject))) {
-                reasoner.hierarchy()
-                        .implied(FactInput.tripleOf(statement))
+                premises.hierarchy()
+                        .implied(TagTriples.tripleOf(statement))
                         .filter(ofShared::contains)
                         .forEach(triple -> sources.computeIfAbsent(triple, _ -> new ArrayList<>(1))
                                 .add(statement));
             }
-            reasoner.ontologyFacts().find(subject, Node.ANY).stream()
-                    .flatMap(reasoner.hierarchy()::implied)
+            premises.factsAbout(subject).stream()
+                    .flatMap(premises.hierarchy()::implied)
                     .forEach(sources::remove);
         }
         return sources;

@@ -244,11 +244,11 @@ final class DisputeSearch {
         }
         Set<String> stated = tags.stream()
                 .filter(tag -> own.shared().nameOf(tag).equals(name))
-                .map(FactInput::predicateOf)
+                .map(TagTriples::predicateOf)
                 .collect(Collectors.toSet());
         return knownAbout(name).stream()
                 .filter(statement -> hostsOf(statement).isEmpty())
-                .filter(statement -> !stated.contains(FactInput.predicateOf(statement)))
+                .filter(statement -> !stated.contains(TagTriples.predicateOf(statement)))
                 .toList();
     }
 }

@@ -10,13 +10,12 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Term;
 import io.tagbahn.semantics.ReasoningLimits;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.internal.description.Facts;
 import io.tagbahn.semantics.internal.local.PersistentMap;
 import io.tagbahn.semantics.internal.local.TransitiveGraph;
 import io.tagbahn.semantics.internal.local.TripleCounts;
 import io.tagbahn.semantics.internal.sparql.Budget;
+import io.tagbahn.semantics.internal.sparql.FirstRow;
 import io.tagbahn.semantics.internal.sparql.ProviderQuery;
-import io.tagbahn.semantics.internal.sparql.ProviderQuery.FirstRow;
 import io.tagbahn.semantics.internal.sparql.QueriedGraph;
 import io.tagbahn.semantics.internal.sparql.StoredRows;
 import io.tagbahn.semantics.internal.view.Versions;
@@ -31,17 +30,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
-import org.apache.jena.reasoner.rulesys.Functor;
 import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.engine.binding.Binding;
 import org.apache.jena.sparql.engine.binding.BindingBuilder;
-import org.apache.jena.util.iterator.ExtendedIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,12 +59,12 @@ public final class FactGraph {
      *
      * @param descriptions the generated IRIs of those that it has read
      */
-    record Contents(Graph graph, PersistentMap<String, String> descriptions, Versions versions, OwnStatements own) {}
+    public record Contents(Graph graph, PersistentMap<String, String> descriptions, Versions versions, OwnStatements own) {}
 
     private final Contents contents;
     private final Graph graph;
     private final TripleCounts counts;
-    private final TagReasoner reasoner;
+    private final Premises premises;
     private final TermChecks checks;
     private final long facts;
     private final RowStore store;
@@ -83,12 +79,12 @@ public final class FactGraph {
     private volatile @Nullable FactGraph disputed;
 
     /** @param facts the memory that the reasoner holds, in the facts of a {@link ReasoningBudget} */
-    FactGraph(Contents contents, TermClosure closure, TagReasoner reasoner, long facts) {
+    public FactGraph(Contents contents, TermClosure closure, Premises premises, long facts) {
         this(
                 contents,
                 TripleCounts.of(contents.graph()),
-                new TermChecks(contents.graph(), closure, reasoner),
-                reasoner,
+                new TermChecks(contents.graph(), closure, premises),
+                premises,
                 facts,
                 Disputes.NONE);
     }
@@ -97,13 +93,13 @@ public final class FactGraph {
             Contents contents,
             TripleCounts counts,
             TermChecks checks,
-            TagReasoner reasoner,
+            Premises premises,
             long facts,
             Disputes disputes) {
         this.contents = contents;
         this.graph = contents.graph();
         this.counts = counts;
-        this.reasoner = reasoner;
+        this.premises = premises;
         this.checks = checks;
         this.facts = facts;
         this.store = new RowStore(facts, limits());
@@ -114,7 +110,7 @@ public final class FactGraph {
     public FactGraph with(Disputes found) {
         FactGraph next = disputed;
         if (next == null || !next.disputes.equals(found)) {
-            next = new FactGraph(contents, counts, checks, reasoner, facts, found);
+            next = new FactGraph(contents, counts, checks, premises, facts, found);
             next.finder = finder;
             disputed = next;
         }
@@ -141,7 +137,7 @@ public final class FactGraph {
     private HostViews views(boolean ofVersions) {
         HostViews known = ofVersions ? viewsOfVersions : views;
         if (known == null) {
-            known = new HostViews(contents, reasoner, disputes, finder().twins(), ofVersions);
+            known = new HostViews(contents, premises, disputes, finder().twins(), ofVersions);
             if (ofVersions) {
                 viewsOfVersions = known;
             } else {
@@ -154,7 +150,7 @@ public final class FactGraph {
     private DisputeFinder finder() {
         DisputeFinder known = finder;
         if (known == null) {
-            known = new DisputeFinder(graph, contents.own(), contents.versions(), reasoner);
+            known = new DisputeFinder(graph, contents.own(), contents.versions(), premises);
             finder = known;
         }
         return known;
@@ -185,62 +181,37 @@ public final class FactGraph {
     }
 
     /** Takes over the checks that would scan all descriptions, from a version that differs only in some of them. */
-    void inheritChecks(FactGraph earlier, List<Triple> added) {
+    public void inheritChecks(FactGraph earlier, List<Triple> added) {
         checks.inherit(earlier.checks, added);
     }
 
-    /** Copies what an inference graph entails, without the triples in which rules keep their intermediate results. */
-    static void materialize(ExtendedIterator<Triple> inferred, Consumer<Triple> target, ReasoningBudget budget) {
-        Map<Node, Node> literals = new HashMap<>();
-        inferred.filterKeep(triple -> !isAuxiliary(triple.getSubject())
-                        && !isAuxiliary(triple.getPredicate())
-                        && !isAuxiliary(triple.getObject()))
-                .forEach(triple -> {
-                    budget.charge(1);
-                    Node object = triple.getObject();
-                    // Equal literals share one node. Other triples are not copied, because a local reasoning keeps its
-                    // input too.
-                    Node equal = object.isLiteral() ? literals.putIfAbsent(object, object) : null;
-                    if (!triple.getSubject().isLiteral()) {
-                        target.accept(
-                                equal == null
-                                        ? triple
-                                        : Triple.create(triple.getSubject(), triple.getPredicate(), equal));
-                    }
-                });
-    }
-
-    static Stream<Node> termsOf(Triple triple) {
+    public static Stream<Node> termsOf(Triple triple) {
         return Stream.of(triple.getSubject(), triple.getPredicate(), triple.getObject());
     }
 
-    private static boolean isAuxiliary(Node term) {
-        return term.isURI() ? Facts.isAuxiliary(term.getURI()) : !term.isConcrete() || Functor.isFunctor(term);
-    }
-
-    Graph graph() {
+    public Graph graph() {
         return graph;
     }
 
-    TagReasoner reasoner() {
-        return reasoner;
+    Premises premises() {
+        return premises;
     }
 
     OwnStatements ownStatements() {
         return contents.own();
     }
 
-    boolean isInOntology(Triple triple) {
-        return reasoner.isInOntology(triple);
+    public boolean isInOntology(Triple triple) {
+        return premises.isInOntology(triple);
     }
 
     /** Returns the copies of a description's named parts, by the name of each part. */
-    Map<Node, Node> copiesOf(String description) {
+    public Map<Node, Node> copiesOf(String description) {
         return contents.own().copiesOf(description);
     }
 
     public ReasoningLimits limits() {
-        return reasoner.reasoning().limits();
+        return premises.limits();
     }
 
     /**
@@ -348,7 +319,7 @@ public final class FactGraph {
         Views names = viewsFor(selector).views();
         BindingBuilder builder = Binding.builder();
         selector.boundTerms()
-                .forEach((variable, term) -> builder.add(Var.alloc(variable), names.termFor(FactInput.nodeOf(term))));
+                .forEach((variable, term) -> builder.add(Var.alloc(variable), names.termFor(TagTriples.nodeOf(term))));
         return builder.build();
     }
 

@@ -2,15 +2,10 @@
 package io.tagbahn.semantics.internal;
 
 import io.tagbahn.model.Iri;
-import io.tagbahn.model.Literal;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
-import io.tagbahn.model.Term;
-import io.tagbahn.semantics.internal.description.Facts;
 import io.tagbahn.semantics.internal.description.OwnedIri;
 import io.tagbahn.semantics.internal.description.WholeDescriptions;
-import io.tagbahn.semantics.internal.sparql.ComparableValues;
-import io.tagbahn.semantics.internal.view.SchemaOrg;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -21,12 +16,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.apache.jena.datatypes.BaseDatatype;
-import org.apache.jena.datatypes.RDFDatatype;
-import org.apache.jena.datatypes.TypeMapper;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
-import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.vocabulary.RDF;
 
@@ -35,9 +26,6 @@ public final class FactInput {
 
     /** Memory of a tag's triple with its own terms and its index entries, in the facts of a {@link ReasoningBudget}. */
     private static final int TAG_FACTS = 2;
-
-    /** The datatype of a literal that Jena cannot create or compare, such as a duration that overflows its fields. */
-    private static final String UNREADABLE = "urn:tagbahn:reasoning:unreadable";
 
     private final Collection<String> spellings;
     private final List<String> accepted = new ArrayList<>();
@@ -63,12 +51,7 @@ public final class FactInput {
 
     /** Returns the memory of a tag that is read, in the facts of a {@link ReasoningBudget}. */
     static long sizeOf(String spelling) {
-        return TAG_FACTS + spelling.length() / ReasoningBudget.FACT_BYTES;
-    }
-
-    static String predicateOf(String spelling) {
-        int start = spelling.indexOf('>') + "> <".length();
-        return spelling.substring(start, spelling.indexOf('>', start));
+        return TAG_FACTS + spelling.length() / MemoryBudget.FACT_BYTES;
     }
 
     /** @param predicates those of the triples that the reasoner needs */
@@ -87,7 +70,7 @@ public final class FactInput {
             }
         };
         for (String spelling : whole.facts()) {
-            if (readsPredicate.test(predicateOf(spelling))) {
+            if (readsPredicate.test(TagTriples.predicateOf(spelling))) {
                 budget.charge(sizeOf(spelling));
                 accept(spelling, shared).map(repeated.orElseThrow()::redirect).ifPresent(add);
             }
@@ -114,61 +97,15 @@ public final class FactInput {
 
     private Optional<Triple> accept(String spelling, Function<Iri, Node> nodes) {
         Statement fact = (Statement) Tag.parse(spelling);
-        Triple triple = tripleOf(fact, nodes);
+        Triple triple = TagTriples.tripleOf(fact, nodes);
         Node object = triple.getObject();
         // A description keeps such a fact, or else a rule about its absence would select the provider.
-        if (object.isLiteral() && !isComparable(object) && !OwnedIri.isOwned(fact.subject())) {
+        if (object.isLiteral() && !TagTriples.isComparable(object) && !OwnedIri.isOwned(fact.subject())) {
             illTyped.add(spelling);
             return Optional.empty();
         }
         accepted.add(spelling);
         return Optional.of(triple);
-    }
-
-    /** @param spelling that of a tag that states a fact */
-    static Triple tripleOf(String spelling) {
-        return tripleOf((Statement) Tag.parse(spelling), FactInput::nodeOf);
-    }
-
-    private static Triple tripleOf(Statement fact, Function<Iri, Node> nodes) {
-        return Triple.create(
-                nodes.apply(fact.subject()),
-                nodes.apply(Facts.isType(fact.predicate()) ? Statement.RDF_TYPE : fact.predicate()),
-                fact.object() instanceof Iri object
-                        ? nodes.apply(object)
-                        : SchemaOrg.withStandardDate(nodeOf(fact.object())));
-    }
-
-    public static Node nodeOf(Term term) {
-        if (!(term instanceof Literal literal)) {
-            return Vocabulary.node(((Iri) term).value());
-        }
-        try {
-            return literal.language()
-                    .map(language -> NodeFactory.createLiteralLang(literal.lexical(), language))
-                    .orElseGet(() -> ComparableValues.check(NodeFactory.createLiteralDT(
-                            literal.lexical(), datatype(literal.datatype().value()))));
-        } catch (RuntimeException e) {
-            return NodeFactory.createLiteralDT(literal.lexical(), new BaseDatatype(UNREADABLE));
-        }
-    }
-
-    public static boolean isComparable(Node literal) {
-        return !literal.getLiteralDatatypeURI().equals(UNREADABLE)
-                && literal.getLiteral().isWellFormed()
-                && !isNonFinite(literal.getLiteralValue());
-    }
-
-    private static boolean isNonFinite(Object value) {
-        return (value instanceof Double || value instanceof Float) && !Double.isFinite(((Number) value).doubleValue());
-    }
-
-    /** Only XML Schema's datatypes get a value. Jena would parse an XML literal, and would remember each new datatype for good. */
-    private static RDFDatatype datatype(String iri) {
-        RDFDatatype known = TypeMapper.getInstance().getTypeByName(iri);
-        return known != null && (iri.startsWith(Vocabulary.XSD) || known.getClass() == BaseDatatype.class)
-                ? known
-                : new BaseDatatype(iri);
     }
 
     boolean reads(String predicate) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Immutable, except for a thread-safe cache of reachable classes that is filled on demand.
  */
-final class Hierarchy {
+public final class Hierarchy {
 
     /** Maximum total size of the cached reachable sets. Further sets are computed for each query. */
     private static final int CACHED_MAX = 500_000;
@@ -100,7 +100,7 @@ final class Hierarchy {
         return classes;
     }
 
-    int classOf(int node) {
+    public int classOf(int node) {
         return classOf[node];
     }
 
@@ -126,7 +126,7 @@ final class Hierarchy {
     }
 
     /** Returns the classes broader than a class. */
-    ReachableClasses broader(int classId) {
+    public ReachableClasses broader(int classId) {
         return broader(classId, WorkLimit.NONE);
     }
 
@@ -140,7 +140,7 @@ final class Hierarchy {
     }
 
     /** Returns the classes narrower than a class, and the instances of any of these or of the class itself. */
-    ReachableClasses narrower(int classId) {
+    public ReachableClasses narrower(int classId) {
         return narrower(classId, WorkLimit.NONE);
     }
 
@@ -219,17 +219,17 @@ final class Hierarchy {
      *
      * @return the axioms' labels in order from {@code from} to {@code to}; empty if there is no path
      */
-    List<Integer> path(int from, int to) {
+    public List<Integer> path(int from, int to) {
         return path(from, node -> node == to, false);
     }
 
     /** Like {@link #path(int, int)}, but the path may start with a type of {@code from}. */
-    List<Integer> pathFromInstance(int from, int to) {
+    public List<Integer> pathFromInstance(int from, int to) {
         return path(from, node -> node == to, true);
     }
 
     /** Like {@link #path(int, int)}, to the nearest node that satisfies the predicate. */
-    List<Integer> pathToNearest(int from, IntPredicate kind) {
+    public List<Integer> pathToNearest(int from, IntPredicate kind) {
         return path(from, kind, false);
     }
 

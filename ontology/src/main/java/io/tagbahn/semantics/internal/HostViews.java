@@ -33,7 +33,7 @@ final class HostViews {
     record Selected(String provider, HostGroup hosts) {}
 
     private final Graph graph;
-    private final TagReasoner reasoner;
+    private final Premises premises;
     private final Versions versions;
     private final Synonyms synonyms;
     private final Disputes disputes;
@@ -49,13 +49,13 @@ final class HostViews {
 
     HostViews(
             FactGraph.Contents contents,
-            TagReasoner reasoner,
+            Premises premises,
             Disputes disputes,
             Twins twins,
             boolean keepsGeneratedIris) {
         OwnStatements own = contents.own();
         this.graph = contents.graph();
-        this.reasoner = reasoner;
+        this.premises = premises;
         this.synonyms = contents.versions().synonyms();
         this.versions = keepsGeneratedIris ? new Versions(synonyms) : contents.versions();
         this.kept = Optional.of(contents.versions()).filter(all -> keepsGeneratedIris);
@@ -120,7 +120,7 @@ final class HostViews {
                 subjects,
                 List.of(),
                 synonyms.spellingsOf(name).stream()
-                        .anyMatch(term -> reasoner.stated().mentions(term.getURI())));
+                        .anyMatch(term -> premises.stated().mentions(term.getURI())));
     }
 
     private void addNamedParts(Node version, OwnStatements own) {
@@ -199,8 +199,8 @@ final class HostViews {
             graph.find(subject, Node.ANY, Node.ANY)
                     .filterDrop(explained::contains)
                     .forEach(triples::add);
-            reasoner.ontologyFacts().find(subject, Node.ANY).stream()
-                    .flatMap(reasoner.hierarchy()::implied)
+            premises.factsAbout(subject).stream()
+                    .flatMap(premises.hierarchy()::implied)
                     .filter(graph::contains)
                     .forEach(triples::add);
         }
@@ -208,6 +208,6 @@ final class HostViews {
     }
 
     private Stream<Triple> implied(Collection<String> statements) {
-        return statements.stream().map(FactInput::tripleOf).flatMap(reasoner.hierarchy()::implied);
+        return statements.stream().map(TagTriples::tripleOf).flatMap(premises.hierarchy()::implied);
     }
 }

@@ -14,18 +14,18 @@ import java.util.stream.IntStream;
  * The nodes of descriptions in a {@link TermClosure}. No term is under such a leaf, so it stays outside the compiled hierarchy, and can be
  * added and removed without compiling that again. Immutable.
  */
-final class Leaves {
+public final class Leaves {
 
     static final Leaves NONE = new Leaves(PersistentMap.empty(), PersistentMap.empty());
 
     /** An axiom that places its subject, the leaf, one step under a parent. */
-    record Link(Axiom axiom, boolean isDerived) {
+    public record Link(Axiom axiom, boolean isDerived) {
 
-        String parent() {
+        public String parent() {
             return axiom.object();
         }
 
-        boolean isType() {
+        public boolean isType() {
             return axiom.kind() == AxiomKind.TYPE;
         }
     }
@@ -41,7 +41,7 @@ final class Leaves {
     }
 
     /** Returns whether an axiom has the form of a link. The descriptions in any other axiom belong in the hierarchy. */
-    static boolean isLink(Axiom axiom) {
+    public static boolean isLink(Axiom axiom) {
         return (axiom.kind() == AxiomKind.TYPE || axiom.kind().effect() == AxiomKind.Effect.BELOW)
                 && OwnedIri.parse(axiom.object()).isEmpty()
                 && !PlainNames.isTerm(axiom.subject())
@@ -49,7 +49,7 @@ final class Leaves {
     }
 
     /** Returns leaves in which each of these terms has exactly the given links, which may be none. */
-    Leaves with(Map<String, List<Link>> replacements) {
+    public Leaves with(Map<String, List<Link>> replacements) {
         PersistentMap.Editor<String, List<Link>> newLinks = links.edit();
         Map<String, Integer> changes = new HashMap<>();
         replacements.forEach((leaf, replacement) -> {
@@ -78,7 +78,7 @@ final class Leaves {
     }
 
     /** Returns the links of a leaf, and none for any other term. */
-    List<Link> linksOf(String term) {
+    public List<Link> linksOf(String term) {
         return links.getOrDefault(term, List.of());
     }
 
@@ -87,7 +87,7 @@ final class Leaves {
     }
 
     /** Visits the terms whose links differ in another version. */
-    void forEachDifference(Leaves other, Consumer<String> action) {
+    public void forEachDifference(Leaves other, Consumer<String> action) {
         links.forEachDifference(other.links, action);
     }
 

@@ -111,9 +111,9 @@ final class LocalConclusions {
                         .filterKeep(triple -> batch.isShared(triple.getSubject())
                                 && isRead.test(triple.getPredicate().getURI())),
                 ruleTerms);
-        ReasonerSetup.Derivation derivation = run.derivation();
+        Derivation derivation = run.derivation();
         TermClosure closure = reasoner.compile(
-                new ReasonerSetup.Derivation(
+                new Derivation(
                         batch.sharedDerived, derivation.diagnostics(), derivation.concludedPredicates()),
                 batch.sharedTypes,
                 new TagFacts(batch.sharedFacts, PersistentMap.empty(), List.of()));
@@ -192,7 +192,7 @@ final class LocalConclusions {
                             .mapToLong(Part::size)
                             .sum();
             ReasonerSetup.Inference inference =
-                    infer(input, batch, kept, memory.apply(kept * ReasoningBudget.FACT_BYTES), threads);
+                    infer(input, batch, kept, memory.apply(kept * MemoryBudget.FACT_BYTES), threads);
             obstacle = backwardFailure(inference)
                     .or(() -> descriptionsToPin(spellings, input, inference).stream()
                             .filter(each -> !pinned.contains(each))

@@ -9,6 +9,9 @@ package io.tagbahn.semantics.internal;
  */
 public interface MemoryBudget {
 
+    /** The estimated memory of one fact that a reasoner holds. */
+    long FACT_BYTES = 200;
+
     /** Allows everything. */
     MemoryBudget UNLIMITED = new MemoryBudget() {
         @Override

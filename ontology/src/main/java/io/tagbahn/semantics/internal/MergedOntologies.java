@@ -20,7 +20,7 @@ import java.util.Set;
  * @param mentioned the IRIs that occur as subjects
  * @param aliases the terms that occur only in those equivalences
  */
-record MergedOntologies(
+public record MergedOntologies(
         List<Axiom> axioms,
         Map<Iri, List<String>> warnings,
         Set<String> mentioned,
@@ -29,7 +29,7 @@ record MergedOntologies(
         Map<String, Set<String>> ranges) {
 
     /** @throws IllegalArgumentException if two ontologies have the same IRI */
-    static MergedOntologies of(List<Ontology> ordered, OntologyScope scope) {
+    public static MergedOntologies of(List<Ontology> ordered, OntologyScope scope) {
         List<Axiom> axioms = new ArrayList<>();
         Map<Iri, List<String>> warnings = new LinkedHashMap<>();
         Set<String> mentioned = HashSet.newHashSet(ordered.stream()

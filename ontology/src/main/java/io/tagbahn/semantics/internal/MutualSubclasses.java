@@ -24,7 +24,7 @@ public final class MutualSubclasses {
     private MutualSubclasses() {}
 
     /** Returns the triples that repeat an equivalence, and none for any other triple. */
-    static List<Triple> of(Triple triple) {
+    public static List<Triple> of(Triple triple) {
         Node one = triple.getSubject();
         Node other = triple.getObject();
         return triple.getPredicate().equals(EQUIVALENT)

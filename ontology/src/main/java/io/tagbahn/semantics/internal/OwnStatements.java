@@ -16,15 +16,15 @@ import org.apache.jena.graph.Node;
  * @param parts the statements of each description about its named parts
  * @param links the statements of each description that lead to a named resource
  */
-record OwnStatements(
+public record OwnStatements(
         SharedFacts shared, PersistentMap<String, List<String>> parts, PersistentMap<String, List<String>> links) {
 
-    List<String> of(String description) {
+    public List<String> of(String description) {
         return parts.getOrDefault(description, List.of());
     }
 
     /** Returns a description's copy of each of its named parts, by the name of the part. Most descriptions have none. */
-    Map<Node, Node> copiesOf(String description) {
+    public Map<Node, Node> copiesOf(String description) {
         List<String> statements = of(description);
         if (statements.isEmpty() || !shared.disagreeWith(statements)) {
             return Map.of();

@@ -20,7 +20,7 @@ public final class ParserStack {
         return limits.nestingMax() <= OntologyLimits.DEFAULT.nestingMax() ? parse.get() : onLargeStack(parse);
     }
 
-    static <T> T onLargeStack(Supplier<T> parse) {
+    public static <T> T onLargeStack(Supplier<T> parse) {
         try {
             return CompletableFuture.supplyAsync(
                             parse, task -> new Thread(null, task, "ontology-parser", STACK_BYTES).start())

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal;
 
-import io.tagbahn.semantics.internal.StatedFacts.Fact;
 import io.tagbahn.semantics.internal.description.Facts;
 import io.tagbahn.semantics.internal.description.NamedParts;
 import io.tagbahn.semantics.internal.description.OwnedIri;
@@ -18,20 +17,20 @@ import java.util.function.UnaryOperator;
  * @param properties those of its statements about the resource and of its links to it, without types and labels
  * @param isLinked whether a statement leads to the resource, or from it to a provider of the host
  */
-record PartClaim(Set<String> properties, boolean isLinked) {
+public record PartClaim(Set<String> properties, boolean isLinked) {
 
     /**
      * @param part its name, in angle brackets
      * @param tags those of its hosts, in canonical spelling
      * @param names returns one name for a term and its synonyms
      */
-    static PartClaim of(String part, Collection<String> tags, UnaryOperator<String> names) {
+    public static PartClaim of(String part, Collection<String> tags, UnaryOperator<String> names) {
         Set<String> properties = new HashSet<>();
         Set<String> targets = new HashSet<>();
         Set<String> providers = new HashSet<>();
         boolean isLinked = false;
         for (String tag : tags) {
-            Fact fact = Fact.of(tag).orElse(null);
+            StatedFact fact = StatedFact.of(tag).orElse(null);
             if (fact != null && NamedParts.isType(tag)) {
                 providers.add(fact.subject());
             } else if (fact != null && isProperty(fact.predicate())) {
@@ -59,7 +58,7 @@ record PartClaim(Set<String> properties, boolean isLinked) {
     }
 
     /** Returns whether another host has a copy of this host's part: it links the resource too, and uses one of the same properties. */
-    boolean isCopiedBy(PartClaim other) {
+    public boolean isCopiedBy(PartClaim other) {
         return other.isLinked && !Collections.disjoint(properties, other.properties);
     }
 }

@@ -29,7 +29,7 @@ public final class PlainNames {
     private final Map<String, List<Iri>> termsByName = new HashMap<>();
 
     /** @param terms all terms that occur in axioms */
-    PlainNames(Collection<String> terms) {
+    public PlainNames(Collection<String> terms) {
         for (String term : terms) {
             if (isTerm(term)) {
                 termsByName
@@ -39,11 +39,11 @@ public final class PlainNames {
         }
     }
 
-    static String serviceTerm(String name) {
+    public static String serviceTerm(String name) {
         return SERVICE + escape(name);
     }
 
-    static String tagTerm(String name) {
+    public static String tagTerm(String name) {
         return TAG + escape(name);
     }
 
@@ -89,7 +89,7 @@ public final class PlainNames {
     }
 
     /** Returns all terms, in {@link Tag#SPELLING_ORDER}. */
-    List<String> sortedTerms() {
+    public List<String> sortedTerms() {
         return termsByName.values().stream()
                 .flatMap(List::stream)
                 .map(Iri::value)

@@ -92,7 +92,7 @@ public final class ProviderFacts {
         boolean isRead =
                 closure.facts().filter(facts -> facts.contains(tag.spelling())).isPresent();
         if (isRead) {
-            Triple fact = FactInput.tripleOf(tag.spelling());
+            Triple fact = TagTriples.tripleOf(tag.spelling());
             subjects.add(fact.getSubject());
             registered.add(CanonicalTerms.of(fact));
         }
@@ -116,7 +116,7 @@ public final class ProviderFacts {
         } else if (OwnedIri.isOwned(tag.subject())
                 || (tag.object() instanceof Iri object && OwnedIri.isOwned(object))) {
             return "its description is incomplete";
-        } else if (tag.object() instanceof Literal && !FactInput.isComparable(FactInput.nodeOf(tag.object()))) {
+        } else if (tag.object() instanceof Literal && !TagTriples.isComparable(TagTriples.nodeOf(tag.object()))) {
             return "its literal is ill-typed, NaN or infinite";
         }
         return "it was not among the tags that the registry listed";
@@ -124,7 +124,7 @@ public final class ProviderFacts {
 
     private void addKnown(FactGraph graph) {
         Set<Node> described = Set.copyOf(subjects);
-        providers.forEach(provider -> subjects.add(FactInput.nodeOf(provider)));
+        providers.forEach(provider -> subjects.add(TagTriples.nodeOf(provider)));
         Map<Node, Node> copies = new HashMap<>();
         described.forEach(subject -> copies.putAll(graph.copiesOf(subject.getURI())));
         Map<Node, Node> originals = new HashMap<>();

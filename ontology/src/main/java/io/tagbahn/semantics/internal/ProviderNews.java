@@ -37,7 +37,7 @@ final class ProviderNews {
     ProviderNews(FactGraph former, FactGraph present, String provider) {
         this.former = former;
         this.present = present;
-        this.isRead = former.reasoner().predicates().or(Facts::isSchemaTerm);
+        this.isRead = former.premises().predicates().or(Facts::isSchemaTerm);
         names.add(Vocabulary.node(provider));
         OwnedIri.parse(provider)
                 .filter(OwnedIri::isProvider)
@@ -79,7 +79,7 @@ final class ProviderNews {
     }
 
     private Set<Triple> inOntologies(FactGraph graph, Node subject, Node object) {
-        return graph.reasoner().graphs().stream()
+        return graph.premises().graphs().stream()
                 .flatMap(ontology -> triples(ontology, subject, object))
                 .collect(Collectors.toSet());
     }

@@ -6,7 +6,7 @@ import java.util.Arrays;
 /**
  * The classes reachable from one class in one direction, with their distances. Excludes the start class.
  */
-final class ReachableClasses {
+public final class ReachableClasses {
 
     static final ReachableClasses NOTHING = new ReachableClasses(new int[0], new IntMap(0));
 
@@ -27,7 +27,7 @@ final class ReachableClasses {
     }
 
     /** Returns the steps to a class, or -1 if it is not reachable. */
-    int distance(int toClass) {
+    public int distance(int toClass) {
         return distances.get(toClass);
     }
 

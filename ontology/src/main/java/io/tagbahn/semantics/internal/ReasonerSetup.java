@@ -60,18 +60,6 @@ public final class ReasonerSetup {
     private final Set<Iri> excluded;
 
     /**
-     * What a run of the reasoner adds to a closure.
-     *
-     * @param axioms the conclusions that no document states
-     * @param diagnostics what every answer should say about the run
-     * @param concludedPredicates those of the facts that the rules conclude, which no query matches
-     */
-    record Derivation(List<Axiom> axioms, List<String> diagnostics, Set<String> concludedPredicates) {
-
-        static final Derivation NONE = new Derivation(List.of(), List.of(), Set.of());
-    }
-
-    /**
      * @param data the stated triples that the rules ran on
      * @param view see {@link Entailment#view}
      */
@@ -93,7 +81,7 @@ public final class ReasonerSetup {
                             : set.bind(data, builtins, budget))
                     .orElseGet(() -> new Entailment.Stated(data));
             DerivedAxioms derived = new DerivedAxioms(data, inferred, order, isSubject, budget);
-            entailed.ifPresent(target -> FactGraph.materialize(inferred.triples(), target, budget));
+            entailed.ifPresent(target -> EntailedTriples.materialize(inferred.triples(), target, budget));
             if (!derived.unsatisfiable().isEmpty()) {
                 log.warn(
                         "ignoring the reasoner's conclusions about {} unsatisfiable classes: {}",
@@ -186,7 +174,7 @@ public final class ReasonerSetup {
         Graph entailed = conclusions.graph().orElseThrow().graph();
         return ReasoningBudget.run(limits, MemoryBudget.UNLIMITED, budget -> {
             Model copy = ModelFactory.createDefaultModel();
-            FactGraph.materialize(entailed.find(), copy.getGraph()::add, budget);
+            EntailedTriples.materialize(entailed.find(), copy.getGraph()::add, budget);
             return copy;
         });
     }

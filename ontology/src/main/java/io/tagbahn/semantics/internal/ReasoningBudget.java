@@ -29,8 +29,6 @@ final class ReasoningBudget {
     /** Longest wait for a cancelled run to reach its next check. */
     private static final long STOP_MILLIS_MAX = 10_000;
 
-    static final long FACT_BYTES = 200;
-
     private final int factsMax;
     private final MemoryBudget memory;
     private long facts;
@@ -183,7 +181,7 @@ final class ReasoningBudget {
                             + " facts in memory and was stopped; raise the limit, or check for rules that never end");
         }
         if (facts > peakFacts) {
-            memory.charge(FACT_BYTES * (facts - peakFacts));
+            memory.charge(MemoryBudget.FACT_BYTES * (facts - peakFacts));
             peakFacts = facts;
         }
     }

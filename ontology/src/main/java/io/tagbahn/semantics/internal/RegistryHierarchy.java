@@ -21,27 +21,27 @@ import org.apache.jena.graph.Triple;
 import org.apache.jena.vocabulary.RDF;
 
 /** Applies the hierarchy by which the registry matches tags to triples, so that a selector finds what a lookup finds. Immutable. */
-final class RegistryHierarchy {
+public final class RegistryHierarchy {
 
     private final TermClosure closure;
     private final Synonyms synonyms;
 
-    RegistryHierarchy(TermClosure closure) {
+    public RegistryHierarchy(TermClosure closure) {
         this.closure = closure;
         Map<Node, List<Node>> groups = equivalentTerms();
         this.synonyms = new Synonyms(groups, inverses(new Synonyms(groups, Map.of())));
     }
 
-    Synonyms synonyms() {
+    public Synonyms synonyms() {
         return synonyms;
     }
 
     /** Returns the terms under which a lookup finds a type. */
-    Set<Node> aboveType(Node type) {
+    public Set<Node> aboveType(Node type) {
         return above(type, closure.terms());
     }
 
-    Set<Node> aboveProperty(Node property) {
+    public Set<Node> aboveProperty(Node property) {
         return above(property, closure.predicates());
     }
 
@@ -68,7 +68,7 @@ final class RegistryHierarchy {
     }
 
     /** Returns a triple, and those that follow from it by the hierarchy. */
-    Stream<Triple> implied(Triple fact) {
+    public Stream<Triple> implied(Triple fact) {
         Node subject = fact.getSubject();
         return Stream.concat(Stream.of(fact.getPredicate()), aboveProperty(fact.getPredicate()).stream())
                 .flatMap(predicate -> Stream.concat(
@@ -80,7 +80,7 @@ final class RegistryHierarchy {
     }
 
     /** Adds the predicates whose statements match one of these. */
-    PredicateSet withSources(PredicateSet predicates) {
+    public PredicateSet withSources(PredicateSet predicates) {
         PatternTerms terms = new PatternTerms(closure);
         return predicates.union(PredicateSet.of(predicates.iris().stream()
                 .flatMap(predicate -> SchemaOrg.spellingsOf(Vocabulary.node(predicate)).stream())

@@ -68,7 +68,7 @@ final class RepeatedFacts {
         List<Triple> triples = new ArrayList<>(0);
         Map<Node, Node> parts = copiesOf(description);
         for (String statement : parts.isEmpty() ? List.<String>of() : own.of(description)) {
-            Triple fact = FactInput.tripleOf(statement);
+            Triple fact = TagTriples.tripleOf(statement);
             Node copy = parts.getOrDefault(own.shared().nameOf(statement), fact.getSubject());
             triples.add(redirect(Triple.create(copy, fact.getPredicate(), fact.getObject())));
         }

@@ -83,8 +83,8 @@ final class RowStore {
 
     /** @param facts the memory that the reasoner holds, in the facts of a {@link ReasoningBudget} */
     RowStore(long facts, ReasoningLimits limits) {
-        this.graphBytes = facts * ReasoningBudget.FACT_BYTES;
-        this.limitBytes = limits.size() * ReasoningBudget.FACT_BYTES;
+        this.graphBytes = facts * MemoryBudget.FACT_BYTES;
+        this.limitBytes = limits.size() * MemoryBudget.FACT_BYTES;
     }
 
     /**

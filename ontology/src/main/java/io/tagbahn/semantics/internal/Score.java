@@ -10,7 +10,7 @@ import io.tagbahn.model.MatchMode;
  * <p>From the most significant bit: degree (3 bits), steps (28), tag id (31), and whether the tag matched
  * {@linkplain #isOtherWay the other way} (1).
  */
-final class Score {
+public final class Score {
 
     static final long NONE = Long.MAX_VALUE;
 
@@ -22,15 +22,15 @@ final class Score {
         return rank(degree) << 60 | (long) steps << 32 | (long) tag << 1 | (otherWay ? 1 : 0);
     }
 
-    static Degree degree(long score) {
+    public static Degree degree(long score) {
         return DEGREES[(int) (score >>> 60)];
     }
 
-    static int steps(long score) {
+    public static int steps(long score) {
         return (int) (score >>> 32) & 0x0FFFFFFF;
     }
 
-    static int tag(long score) {
+    public static int tag(long score) {
         return (int) (score & 0xFFFFFFFFL) >>> 1;
     }
 
@@ -45,7 +45,7 @@ final class Score {
     }
 
     /** Returns whether a statement pattern matched swapped, or a concept pattern matched a statement's subject. */
-    static boolean isOtherWay(long score) {
+    public static boolean isOtherWay(long score) {
         return (score & 1) == 1;
     }
 

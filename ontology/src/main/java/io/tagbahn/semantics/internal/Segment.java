@@ -20,7 +20,7 @@ import java.util.function.IntPredicate;
  * An immutable part of a {@link TagIndex}: tags sorted by spelling, with postings for each position. Removing tags
  * returns a copy that marks them as deleted.
  */
-final class Segment {
+public final class Segment {
 
     private static final int NO_CLASS = -1;
 
@@ -55,7 +55,7 @@ final class Segment {
     }
 
     /** @param sorted distinct canonical spellings of IRIs and statements, in {@link Tag#SPELLING_ORDER} */
-    Segment(TermClosure closure, List<String> sorted) {
+    public Segment(TermClosure closure, List<String> sorted) {
         this.closure = closure;
         this.tags = sorted.toArray(new String[0]);
         this.deleted = new BitSet();
@@ -84,19 +84,19 @@ final class Segment {
         this.objects = original.objects;
     }
 
-    Segment without(BitSet ids) {
+    public Segment without(BitSet ids) {
         BitSet all = (BitSet) deleted.clone();
         all.or(ids);
         return new Segment(this, closure, all);
     }
 
     /** Returns this segment under a closure with the same hierarchy. The caller must remove the tags of the leaves that differ. */
-    Segment on(TermClosure other) {
+    public Segment on(TermClosure other) {
         return new Segment(this, other, deleted);
     }
 
     /** Adds the tags in which a leaf occurs. */
-    void addTagsOf(String leaf, Set<String> found) {
+    public void addTagsOf(String leaf, Set<String> found) {
         int leafClass = unknownClass(leaf, closure.terms());
         if (leafClass == NO_CLASS) {
             return;
@@ -111,30 +111,30 @@ final class Segment {
         }
     }
 
-    int size() {
+    public int size() {
         return tags.length - deleted.cardinality();
     }
 
-    int slotsUsed() {
+    public int slotsUsed() {
         return tags.length;
     }
 
     /** Returns a tag's id, or a negative number if it is absent or deleted. */
-    int find(String spelling) {
+    public int find(String spelling) {
         int i = Arrays.binarySearch(tags, spelling, Tag.SPELLING_ORDER);
         return i >= 0 && !deleted.get(i) ? i : -1;
     }
 
-    String tag(int id) {
+    public String tag(int id) {
         return tags[id];
     }
 
-    boolean isDeleted(int id) {
+    public boolean isDeleted(int id) {
         return deleted.get(id);
     }
 
     /** Returns the scores of the best matching tags, best first. */
-    long[] match(MatchQuery query, int limit, WorkLimit work) {
+    public long[] match(MatchQuery query, int limit, WorkLimit work) {
         BestScores scores = new BestScores(limit);
         if (query.pattern() instanceof TagPattern.Concept concept) {
             PositionFilter filter = filter(concept.concept(), query.mode(), work);

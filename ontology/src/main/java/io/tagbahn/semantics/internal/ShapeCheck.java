@@ -85,7 +85,7 @@ public final class ShapeCheck {
 
     private record Target(TargetType type, Node term) {}
 
-    private final TermClosure closure;
+    private final ClassHierarchy closure;
     private final List<Map<String, String>> prefixes = new ArrayList<>();
     private final Map<Target, List<Shape>> shapesByTarget = new HashMap<>();
 
@@ -96,14 +96,14 @@ public final class ShapeCheck {
     private final @Nullable Shapes shapes;
 
     /** Compiles the shapes of ontologies that are not condensed. */
-    public static ShapeCheck of(Collection<Ontology> ontologies) {
-        return new ShapeCheck(ontologies, TermClosure.of(ontologies), UnaryOperator.identity(), MemoryBudget.UNLIMITED);
+    public static ShapeCheck of(Collection<Ontology> ontologies, ClassHierarchy closure) {
+        return new ShapeCheck(ontologies, closure, UnaryOperator.identity(), MemoryBudget.UNLIMITED);
     }
 
     /** @param reparse returns an ontology with its triples; it is called only for one that states facts which a shape reads */
     public ShapeCheck(
             Collection<Ontology> ontologies,
-            TermClosure closure,
+            ClassHierarchy closure,
             UnaryOperator<Ontology> reparse,
             MemoryBudget memory) {
         this.closure = closure;
@@ -184,8 +184,9 @@ public final class ShapeCheck {
         return text.with(Map.of("rdf", Facts.RDF, "xsd", Facts.XSD, "sh", StatedShapes.SH));
     }
 
-    public TermClosure closure() {
-        return closure;
+    /** Returns the version of the ontologies from which the shapes were compiled. */
+    public String version() {
+        return closure.version();
     }
 
     /** Returns whether every description conforms. */
@@ -270,22 +271,14 @@ public final class ShapeCheck {
 
     /** Returns what the ontologies say about a subject, or else about an object. The closure decides what is a subclass. */
     private List<Triple> ofOntologies(Node subject, Node object) {
-        int node = subject.isURI() ? closure.node(subject.getURI()) : -1;
-        List<Triple> stated = facts.around(subject, object);
-        if (node < 0) {
-            return stated;
+        List<Triple> found = new ArrayList<>(facts.around(subject, object));
+        if (subject.isURI()) {
+            closure.forEachParent(
+                    subject.getURI(),
+                    broader -> found.add(Triple.create(subject, RDFS.Nodes.subClassOf, Vocabulary.node(broader))),
+                    type -> found.add(Triple.create(subject, RDF.Nodes.type, Vocabulary.node(type))));
         }
-        List<Triple> found = new ArrayList<>(stated);
-        closure.terms()
-                .forEachNext(
-                        node,
-                        broader -> found.add(Triple.create(subject, RDFS.Nodes.subClassOf, termAt(broader))),
-                        type -> found.add(Triple.create(subject, RDF.Nodes.type, termAt(type))));
         return found;
-    }
-
-    private Node termAt(int node) {
-        return Vocabulary.node(closure.names().get(node % closure.names().size()));
     }
 
     /** The check of one registration, which the constructor runs. */
@@ -358,7 +351,7 @@ public final class ShapeCheck {
                                     : nodes.computeIfAbsent(fact.predicate(), ShapeCheck::original),
                             fact.object() instanceof Iri object
                                     ? nodes.computeIfAbsent(object, ShapeCheck::original)
-                                    : FactInput.nodeOf(fact.object())));
+                                    : TagTriples.nodeOf(fact.object())));
                 }
             }
         }

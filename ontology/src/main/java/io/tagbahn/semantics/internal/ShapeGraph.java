@@ -62,7 +62,7 @@ final class ShapeGraph extends GraphBase {
 
     private static Node asInTag(Node literal, String datatype) {
         try {
-            return FactInput.nodeOf(Literal.of(literal.getLiteralLexicalForm(), new Iri(datatype)));
+            return TagTriples.nodeOf(Literal.of(literal.getLiteralLexicalForm(), new Iri(datatype)));
         } catch (InvalidArgument _) {
             return literal; // no tag can hold it, so its spelling does not matter
         }

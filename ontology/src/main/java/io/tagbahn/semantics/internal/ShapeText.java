@@ -24,12 +24,12 @@ import org.apache.jena.sparql.path.PathWriter;
 import org.jspecify.annotations.Nullable;
 
 /** Writes a result of jena-shacl for the author of the description. Jena's own messages show neither the provider nor prefixes. */
-record ShapeText(PrefixMap prefixes) {
+public record ShapeText(PrefixMap prefixes) {
 
     private static final int CHARS_MAX = 300;
     private static final int TERMS_MAX = 8;
 
-    static String cut(@Nullable String text) {
+    public static String cut(@Nullable String text) {
         String line = Objects.toString(text, "it is nested too deeply").replaceAll("\\p{C}+", " ");
         return line.codePointCount(0, line.length()) > CHARS_MAX
                 ? line.substring(0, line.offsetByCodePoints(0, CHARS_MAX)) + "..."

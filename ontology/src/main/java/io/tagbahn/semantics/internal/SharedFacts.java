@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.apache.jena.graph.Node;
 
 /** The statements that no description owns, by the name of their subject. Any host may have made them. Immutable. */
-final class SharedFacts {
+public final class SharedFacts {
 
     /** Statements that the reasoner does not read only show which hosts describe a resource, so a few of them suffice. */
     private static final int UNREAD_MAX = 10;
@@ -29,7 +29,7 @@ final class SharedFacts {
     private final Map<Node, List<String>> unread = new HashMap<>();
 
     /** @param facts canonical spellings, which may include those of descriptions */
-    SharedFacts(Collection<String> facts, Predicate<String> readsPredicate, Synonyms synonyms) {
+    public SharedFacts(Collection<String> facts, Predicate<String> readsPredicate, Synonyms synonyms) {
         this.synonyms = synonyms;
         this.readsPredicate = readsPredicate;
         this.shared = facts.stream()
@@ -56,14 +56,14 @@ final class SharedFacts {
     }
 
     boolean isRead(String fact) {
-        return readsPredicate.test(FactInput.predicateOf(fact));
+        return readsPredicate.test(TagTriples.predicateOf(fact));
     }
 
     static Node subjectOf(String fact) {
         return Vocabulary.node(fact.substring(1, fact.indexOf('>')));
     }
 
-    Node nameOf(String fact) {
+    public Node nameOf(String fact) {
         return synonyms.nameOf(subjectOf(fact));
     }
 

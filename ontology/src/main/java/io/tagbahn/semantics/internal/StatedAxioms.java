@@ -71,7 +71,7 @@ public record StatedAxioms(
                 disjoint);
     }
 
-    static Set<Axiom> axiomsOf(Graph graph, ParseMeter meter) {
+    public static Set<Axiom> axiomsOf(Graph graph, ParseMeter meter) {
         Set<Axiom> axioms = new LinkedHashSet<>();
         for (AxiomKind kind : AxiomKind.values()) {
             if (kind != AxiomKind.SYMMETRIC) {
@@ -109,7 +109,7 @@ public record StatedAxioms(
         }
     }
 
-    static String name(Node node) {
+    public static String name(Node node) {
         return node.isBlank() ? "_:" + node.getBlankNodeLabel() : node.getURI();
     }
 

@@ -41,18 +41,6 @@ public final class StatedFacts {
     private static final String TYPE = Statement.RDF_TYPE.ntriples();
     private static final Set<String> TYPES = Set.of(TYPE, Facts.TYPE.ntriples());
 
-    /** A statement. An IRI is in angle brackets, and no other term starts with one. */
-    public record Fact(String subject, String predicate, String object) {
-
-        /** Returns the fact in a tag in canonical spelling, unless that is no statement. */
-        static Optional<Fact> of(String tag) {
-            String[] terms = tag.split(" ", 3);
-            return tag.startsWith("<") && terms.length == 3
-                    ? Optional.of(new Fact(terms[0], terms[1], terms[2]))
-                    : Optional.empty();
-        }
-    }
-
     /** A host, or all hosts of one service. */
     private final class Author {
         private final Set<String> tags = new HashSet<>();
@@ -74,20 +62,20 @@ public final class StatedFacts {
     }
 
     /** The statement from which a fact follows. */
-    private record Source(Author author, Fact stated) {}
+    private record Source(Author author, StatedFact stated) {}
 
     /** Facts by predicate and subject. */
     private static final class Index {
-        private final Map<String, Map<String, Set<Fact>>> facts = new HashMap<>();
+        private final Map<String, Map<String, Set<StatedFact>>> facts = new HashMap<>();
 
-        void add(Fact fact) {
+        void add(StatedFact fact) {
             facts.computeIfAbsent(fact.predicate(), _ -> new HashMap<>())
                     .computeIfAbsent(fact.subject(), _ -> new HashSet<>(2))
                     .add(fact);
         }
 
-        Stream<Fact> find(Optional<String> subject, String predicate) {
-            Map<String, Set<Fact>> bySubject = facts.getOrDefault(predicate, Map.of());
+        Stream<StatedFact> find(Optional<String> subject, String predicate) {
+            Map<String, Set<StatedFact>> bySubject = facts.getOrDefault(predicate, Map.of());
             return subject.map(known -> bySubject.getOrDefault(known, Set.of()).stream())
                     .orElseGet(() -> bySubject.values().stream().flatMap(Set::stream));
         }
@@ -100,12 +88,12 @@ public final class StatedFacts {
     private final Index ofHosts = new Index();
     private final Index ofOntologies = new Index();
 
-    private final Map<Fact, List<Source>> sources = new HashMap<>();
+    private final Map<StatedFact, List<Source>> sources = new HashMap<>();
     private final Map<String, Author> services = new HashMap<>();
     private final Map<String, String> names = new HashMap<>();
     private final Map<String, List<String>> predicatesAbove = new HashMap<>();
     private final Map<String, List<String>> classesAbove = new HashMap<>();
-    private final Set<Fact> used = new HashSet<>();
+    private final Set<StatedFact> used = new HashSet<>();
 
     /**
      * @param terms the {@link SelectionReport#factTerms} of all reports that will be judged
@@ -127,7 +115,7 @@ public final class StatedFacts {
         }
         Author author = services.computeIfAbsent(service, _ -> new Author());
         for (String tag : tags) {
-            Fact stated = author.add(tag) ? Fact.of(tag).orElse(null) : null;
+            StatedFact stated = author.add(tag) ? StatedFact.of(tag).orElse(null) : null;
             if (stated != null) {
                 conclusionsOf(stated).forEach(fact -> {
                     ofHosts.add(fact);
@@ -138,19 +126,19 @@ public final class StatedFacts {
     }
 
     /** @param facts from {@link #readFacts} */
-    public void addOntologyFacts(Collection<Fact> facts) {
+    public void addOntologyFacts(Collection<StatedFact> facts) {
         facts.stream().flatMap(this::conclusionsOf).forEach(ofOntologies::add);
     }
 
     /** Returns those facts of a document that concern the terms, without a reference to its triples. */
-    public List<Fact> readFacts(Ontology document, MemoryBudget memory) {
+    public List<StatedFact> readFacts(Ontology document, MemoryBudget memory) {
         Function<Node, String> spell = term -> term.isURI()
                 ? "<" + term.getURI() + ">"
                 : term.isBlank() ? "_:" + document.iri().value() + " " + term : term.toString();
-        List<Fact> facts = new ArrayList<>();
+        List<StatedFact> facts = new ArrayList<>();
         document.graph().find().forEach(triple -> {
             checkDeadline.run();
-            Fact fact = new Fact(
+            StatedFact fact = new StatedFact(
                     spell.apply(triple.getSubject()),
                     spell.apply(triple.getPredicate()),
                     spell.apply(triple.getObject()));
@@ -164,7 +152,7 @@ public final class StatedFacts {
 
     /** Returns whether a tag states something with the terms. */
     public boolean reads(String tag) {
-        return Fact.of(tag).filter(this::isRead).isPresent();
+        return StatedFact.of(tag).filter(this::isRead).isPresent();
     }
 
     /** Returns whether a tag states a fact that a question has found among those of other hosts. */
@@ -172,23 +160,23 @@ public final class StatedFacts {
         return !used.isEmpty() && conclusionsOf(List.of(tag)).anyMatch(used::contains);
     }
 
-    private boolean isRead(Fact fact) {
+    private boolean isRead(StatedFact fact) {
         return conclusionsOf(fact).findAny().isPresent();
     }
 
-    private Stream<Fact> conclusionsOf(Collection<String> tags) {
-        return tags.stream().flatMap(tag -> Fact.of(tag).stream()).flatMap(this::conclusionsOf);
+    private Stream<StatedFact> conclusionsOf(Collection<String> tags) {
+        return tags.stream().flatMap(tag -> StatedFact.of(tag).stream()).flatMap(this::conclusionsOf);
     }
 
-    private Stream<Fact> conclusionsOf(Fact fact) {
+    private Stream<StatedFact> conclusionsOf(StatedFact fact) {
         if (TYPES.contains(fact.predicate()) && fact.object().startsWith("<")) {
             return classesAbove.computeIfAbsent(fact.object(), this::readClassesAbove).stream()
-                    .map(type -> new Fact(nameOf(fact.subject()), TYPE, type));
+                    .map(type -> new StatedFact(nameOf(fact.subject()), TYPE, type));
         }
         return predicatesAbove.computeIfAbsent(fact.predicate(), this::readPredicatesAbove).stream()
                 .map(predicate -> predicate.endsWith(AnsweredTerms.EXCHANGED)
-                        ? new Fact(nameOf(fact.object()), nameIn(predicate), nameOf(fact.subject()))
-                        : new Fact(nameOf(fact.subject()), nameIn(predicate), nameOf(fact.object())));
+                        ? new StatedFact(nameOf(fact.object()), nameIn(predicate), nameOf(fact.subject()))
+                        : new StatedFact(nameOf(fact.subject()), nameIn(predicate), nameOf(fact.object())));
     }
 
     private List<String> readClassesAbove(String type) {
@@ -248,7 +236,7 @@ public final class StatedFacts {
     /** Returns the providers for which a host has these tags, as the tags name them. */
     public static Stream<String> providersIn(Collection<String> tags) {
         return tags.stream()
-                .map(tag -> Fact.of(tag).map(Fact::subject).orElse("<" + tag + ">"))
+                .map(tag -> StatedFact.of(tag).map(StatedFact::subject).orElse("<" + tag + ">"))
                 .filter(term ->
                         OwnedIri.parse(iriOf(term)).map(OwnedIri::isProvider).orElse(true))
                 .distinct();
@@ -281,7 +269,7 @@ public final class StatedFacts {
             tags.forEach(host::add);
             conclusionsOf(tags).forEach(own::add);
             resources = tags.stream()
-                    .flatMap(tag -> Fact.of(tag).stream())
+                    .flatMap(tag -> StatedFact.of(tag).stream())
                     .map(fact -> nameOf(fact.subject()))
                     .collect(Collectors.toSet());
         }
@@ -304,11 +292,11 @@ public final class StatedFacts {
                                     && host.claimOn(resource).isCopiedBy(service.claimOn(resource))));
         }
 
-        private List<Fact> find(Optional<String> subject, String predicate, Optional<String> object) {
+        private List<StatedFact> find(Optional<String> subject, String predicate, Optional<String> object) {
             checkDeadline.run();
-            Function<Index, Stream<Fact>> matching = index -> index.find(subject, predicate)
+            Function<Index, Stream<StatedFact>> matching = index -> index.find(subject, predicate)
                     .filter(fact -> object.map(fact.object()::equals).orElse(true));
-            List<Fact> ofOthers = matching.apply(ofHosts)
+            List<StatedFact> ofOthers = matching.apply(ofHosts)
                     .filter(fact ->
                             sources.getOrDefault(fact, List.of()).stream().anyMatch(this::counts))
                     .toList();
@@ -325,9 +313,9 @@ public final class StatedFacts {
          * @return empty if that takes too many steps
          */
         public Optional<Set<Map<String, String>>> matches(String provider, List<String> patterns) {
-            List<Fact> open = patterns.stream()
+            List<StatedFact> open = patterns.stream()
                     .map(pattern -> pattern.split(" ", -1))
-                    .map(terms -> new Fact(nameOf(terms[0]), nameOf(terms[1]), nameOf(terms[2])))
+                    .map(terms -> new StatedFact(nameOf(terms[0]), nameOf(terms[1]), nameOf(terms[2])))
                     .toList();
             Set<Map<String, String>> found = new HashSet<>();
             steps = 0;
@@ -336,7 +324,7 @@ public final class StatedFacts {
             return steps <= STEPS_MAX ? Optional.of(found) : Optional.empty();
         }
 
-        private void join(List<Fact> patterns, Map<String, String> values, Set<Map<String, String>> found) {
+        private void join(List<StatedFact> patterns, Map<String, String> values, Set<Map<String, String>> found) {
             if (patterns.isEmpty()) {
                 Map<String, String> tested = new TreeMap<>(values);
                 tested.keySet().removeIf(variable -> !variable.startsWith("$"));
@@ -346,15 +334,15 @@ public final class StatedFacts {
             Function<String, Optional<String>> valueOf =
                     term -> Optional.ofNullable(term.startsWith("<") ? term : values.get(term));
             // A known subject is an index lookup, and a known object at least keeps the join small.
-            Fact next = Collections.min(
+            StatedFact next = Collections.min(
                     patterns,
-                    Comparator.comparing((Fact pattern) ->
+                    Comparator.comparing((StatedFact pattern) ->
                                     valueOf.apply(pattern.subject()).isEmpty())
                             .thenComparing(
                                     pattern -> valueOf.apply(pattern.object()).isEmpty()));
-            List<Fact> rest = new ArrayList<>(patterns);
+            List<StatedFact> rest = new ArrayList<>(patterns);
             rest.remove(next);
-            for (Fact fact : find(valueOf.apply(next.subject()), next.predicate(), valueOf.apply(next.object()))) {
+            for (StatedFact fact : find(valueOf.apply(next.subject()), next.predicate(), valueOf.apply(next.object()))) {
                 if (++steps > STEPS_MAX) {
                     return;
                 }
@@ -369,16 +357,16 @@ public final class StatedFacts {
          * Returns the facts that a rule or a path with these terms could read for a provider: those that lead to it, and those that are
          * reached from it or from one of the terms.
          */
-        public Set<Fact> reachable(String provider, Set<String> terms) {
+        public Set<StatedFact> reachable(String provider, Set<String> terms) {
             judged = nameOf(provider);
             Optional<String> start = Optional.of(judged);
             Set<String> named =
                     terms.stream().map(term -> nameOf("<" + term + ">")).collect(Collectors.toSet());
             List<String> predicates =
                     Stream.concat(Stream.of(TYPE), named.stream()).toList();
-            Deque<Fact> open = new ArrayDeque<>();
+            Deque<StatedFact> open = new ArrayDeque<>();
             for (String predicate : predicates) {
-                List<Fact> ofProvider = find(start, predicate, Optional.empty());
+                List<StatedFact> ofProvider = find(start, predicate, Optional.empty());
                 open.addAll(ofProvider);
                 open.addAll(find(Optional.empty(), predicate, start));
                 // If the provider has the property too, a named resource with it is a rival, on which it does not
@@ -387,10 +375,10 @@ public final class StatedFacts {
                     named.forEach(term -> open.addAll(find(Optional.of(term), predicate, Optional.empty())));
                 }
             }
-            Set<Fact> found = new HashSet<>();
+            Set<StatedFact> found = new HashSet<>();
             Set<String> visited = new HashSet<>();
             while (!open.isEmpty()) {
-                Fact fact = open.remove();
+                StatedFact fact = open.remove();
                 boolean isRead = !fact.predicate().equals(TYPE) || named.contains(fact.object());
                 if (isRead && found.add(fact) && visited.add(fact.object())) {
                     predicates.forEach(

@@ -54,7 +54,7 @@ public record StatedShapes(List<Triple> triples, Set<String> predicates, long by
     }
 
     /** Returns whether the document writes SHACL's namespace with {@code https}. */
-    boolean hasWrongNamespace() {
+    public boolean hasWrongNamespace() {
         return predicates.stream().anyMatch(iri -> iri.startsWith("https://www.w3.org/ns/shacl#"));
     }
 

@@ -20,7 +20,7 @@ import org.apache.jena.graph.Triple;
 import org.apache.jena.riot.out.NodeFmtLib;
 
 /** The tags that a reasoner has read as facts, for the explanations of a {@link TermClosure}. Immutable. */
-final class TagFacts {
+public final class TagFacts {
 
     /** The most tags about one subject that an explanation shows. */
     static final int SHOWN_MAX = 20;
@@ -34,14 +34,14 @@ final class TagFacts {
      *
      * @param shared the facts that are not listed by description
      */
-    TagFacts(List<String> shared, PersistentMap<String, List<String>> byDescription, List<String> incomplete) {
+    public TagFacts(List<String> shared, PersistentMap<String, List<String>> byDescription, List<String> incomplete) {
         this.shared = List.copyOf(shared);
         this.byDescription = byDescription;
         this.incomplete = incomplete;
     }
 
     /** Returns facts in which each of these descriptions has exactly the given ones, which may be none. */
-    TagFacts with(Map<String, List<String>> replacements, List<String> newIncomplete) {
+    public TagFacts with(Map<String, List<String>> replacements, List<String> newIncomplete) {
         PersistentMap.Editor<String, List<String>> next = byDescription.edit();
         replacements.forEach((description, facts) -> {
             if (facts.isEmpty()) {
@@ -61,11 +61,11 @@ final class TagFacts {
     }
 
     /** Returns messages about the descriptions that the reasoner has left out. */
-    List<String> incomplete() {
+    public List<String> incomplete() {
         return incomplete;
     }
 
-    boolean contains(String spelling) {
+    public boolean contains(String spelling) {
         List<String> spellings = listFor(spelling);
         return Collections.binarySearch(spellings, spelling) >= 0
                 || Collections.binarySearch(spellings, spelling.replace(Statement.RDF_TYPE.value(), Facts.TYPE.value()))
@@ -73,16 +73,16 @@ final class TagFacts {
     }
 
     /** Returns whether a tag has a literal with the value of this triple's, however it is spelled. */
-    boolean containsValue(Triple fact) {
+    public boolean containsValue(Triple fact) {
         String prefix = NodeFmtLib.strNodesNT(fact.getSubject(), fact.getPredicate()) + " \"";
         return startingWith(prefix)
-                .map(FactInput::tripleOf)
+                .map(TagTriples::tripleOf)
                 .map(CanonicalTerms::of)
                 .anyMatch(fact::equals);
     }
 
     /** Returns the tags about a subject, and then those about the nodes that its description refers to, as steps of an explanation. */
-    List<String> stepsAbout(String subject) {
+    public List<String> stepsAbout(String subject) {
         List<String> facts = new ArrayList<>();
         Set<String> seen = new HashSet<>(Set.of(subject));
         addAbout(subject, facts);

@@ -6,6 +6,7 @@ import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyScope;
+import io.tagbahn.semantics.ReasoningLimits;
 import io.tagbahn.semantics.internal.description.Facts;
 import io.tagbahn.semantics.internal.description.OwnedIri;
 import io.tagbahn.semantics.internal.local.PersistentMap;
@@ -17,6 +18,7 @@ import io.tagbahn.semantics.internal.view.Versions;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -26,7 +28,7 @@ import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 
 /** Runs a reasoner over one version of the ontologies, together with the tags of a namespace. Immutable and thread-safe. */
-public final class TagReasoner {
+public final class TagReasoner implements Premises {
 
     /**
      * The result of a run. The closure adds the last two lists to the diagnostics of every query.
@@ -58,7 +60,7 @@ public final class TagReasoner {
     public TagReasoner(ReasonerSetup reasoning, Collection<Ontology> ontologies, OntologyScope scope) {
         this.reasoning = reasoning;
         this.ontologies = reasoning.documents(ontologies);
-        this.stated = TermClosure.withDerived(this.ontologies, scope, ReasonerSetup.Derivation.NONE);
+        this.stated = TermClosure.withDerived(this.ontologies, scope, Derivation.NONE);
         this.terms = reasoning.terms();
         this.hierarchy = new RegistryHierarchy(stated);
         this.ontologyFacts = new OntologyFacts(reasoning.included(this.ontologies), scope);
@@ -91,7 +93,7 @@ public final class TagReasoner {
         return queried;
     }
 
-    /** Returns the predicates of the facts that a run reads, for the rules or for the queries. */
+    @Override
     public PredicateSet predicates() {
         return readsPredicate;
     }
@@ -111,11 +113,11 @@ public final class TagReasoner {
      * @param fact the canonical spelling of a tag that {@linkplain #isFact states a fact}
      */
     public boolean reads(String fact) {
-        return readsPredicate.test(FactInput.predicateOf(fact))
+        return readsPredicate.test(TagTriples.predicateOf(fact))
                 || OwnedIri.subjectOf(fact).isPresent();
     }
 
-    /** Returns the closure of the ontologies alone, without any conclusion of the reasoner. */
+    @Override
     public TermClosure stated() {
         return stated;
     }
@@ -160,7 +162,7 @@ public final class TagReasoner {
                 facts.size(),
                 memory,
                 entailed.map(graph -> literals.orElseThrow().apply(graph::add)));
-        ReasonerSetup.Derivation derived = run.derivation();
+        Derivation derived = run.derivation();
         TermClosure closure = compile(
                 derived, input.types(), new TagFacts(input.accepted(), PersistentMap.empty(), input.incomplete()));
         PersistentMap<String, String> descriptions = PersistentMap.setOf(input.descriptions());
@@ -194,7 +196,7 @@ public final class TagReasoner {
         return new InvalidArgument(failure.field(), failure.reason() + " (tags that state facts: " + facts + ")");
     }
 
-    TermClosure compile(ReasonerSetup.Derivation derived, List<Axiom> types, TagFacts facts) {
+    TermClosure compile(Derivation derived, List<Axiom> types, TagFacts facts) {
         return TermClosure.withFacts(ontologies, stated.scope(), derived, types, facts);
     }
 
@@ -202,12 +204,14 @@ public final class TagReasoner {
         return new SharedFacts(facts, readsPredicate, synonyms());
     }
 
-    RegistryHierarchy hierarchy() {
+    @Override
+    public RegistryHierarchy hierarchy() {
         return hierarchy;
     }
 
     /** Other reasoners have their own rules for equivalence. */
-    Synonyms synonyms() {
+    @Override
+    public Synonyms synonyms() {
         return reasoning.isRdfs() ? hierarchy.synonyms() : Synonyms.NONE;
     }
 
@@ -215,7 +219,8 @@ public final class TagReasoner {
         return ontologyFacts;
     }
 
-    boolean isInOntology(Triple triple) {
+    @Override
+    public boolean isInOntology(Triple triple) {
         Node object = triple.getObject().isLiteral() ? Node.ANY : triple.getObject();
         return ontologies.stream()
                 .flatMap(ontology -> ontology.graph().stream(triple.getSubject(), triple.getPredicate(), object))
@@ -223,12 +228,32 @@ public final class TagReasoner {
                 .anyMatch(triple::equals);
     }
 
+    @Override
+    public List<Triple> factsAbout(Node subject) {
+        return ontologyFacts.find(subject, Node.ANY);
+    }
+
+    @Override
+    public Set<String> ruleTerms() {
+        return reasoning.ruleTerms();
+    }
+
+    @Override
+    public boolean isRdfs() {
+        return reasoning.isRdfs();
+    }
+
+    @Override
+    public ReasoningLimits limits() {
+        return reasoning.limits();
+    }
+
     ReasonerSetup reasoning() {
         return reasoning;
     }
 
-    /** Returns the ontologies that the reasoner reads. */
-    List<Graph> graphs() {
+    @Override
+    public List<Graph> graphs() {
         return reasoning.included(ontologies).stream().map(Ontology::graph).toList();
     }
 

@@ -73,14 +73,14 @@ final class TermChecks {
     /** Built on first use. No lock is needed, because all threads build equal ones. */
     private volatile @Nullable TermSuggester suggester;
 
-    TermChecks(Graph graph, TermClosure closure, TagReasoner reasoner) {
+    TermChecks(Graph graph, TermClosure closure, Premises premises) {
         this.graph = graph;
         this.closure = closure;
-        this.ruleTerms = reasoner.reasoning().ruleTerms();
-        this.synonyms = reasoner.synonyms();
+        this.ruleTerms = premises.ruleTerms();
+        this.synonyms = premises.synonyms();
         this.patternKinds = new PatternKinds(graph, synonyms);
         this.equivalences =
-                reasoner.reasoning().isRdfs() ? Optional.empty() : Optional.of(new IgnoredEquivalences(graph, closure));
+                premises.isRdfs() ? Optional.empty() : Optional.of(new IgnoredEquivalences(graph, closure));
     }
 
     void inherit(TermChecks earlier, List<Triple> added) {
@@ -191,7 +191,7 @@ final class TermChecks {
 
     /** Unlike the {@link Findings}, these warnings depend on every bound value. */
     void ofKinds(SparqlSelector selector, Binding values, Views names, Consumer<Diagnostic> warnings) {
-        patternKinds.check(selector.query(), values, names::termFor, warnings);
+        patternKinds.check(selector.query().patterns(), selector.query()::format, values, names::termFor, warnings);
     }
 
     /** Returns true only if the value of a variable makes no difference to the result of {@link #of}. It reads no graph. */

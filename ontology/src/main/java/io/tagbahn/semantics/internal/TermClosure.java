@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * and distance counts the steps between classes. Terms and predicates have the same order, except that a predicate does
  * not match its types.
  */
-public final class TermClosure {
+public final class TermClosure implements ClassHierarchy {
 
     private static final int NO_NODE = IntMap.ABSENT;
 
@@ -47,7 +48,7 @@ public final class TermClosure {
     private final Set<String> mentioned;
     private final Set<String> aliases;
     private final List<Axiom> axioms;
-    private final ReasonerSetup.Derivation derivation;
+    private final Derivation derivation;
     private final Set<Axiom> derived;
     private final Optional<TagFacts> facts;
     private final Leaves leaves;
@@ -72,7 +73,7 @@ public final class TermClosure {
     private TermClosure(
             Collection<Ontology> ontologies,
             OntologyScope scope,
-            ReasonerSetup.Derivation derived,
+            Derivation derived,
             List<Axiom> ofTags,
             Optional<TagFacts> facts,
             ConceptHistory history) {
@@ -154,7 +155,7 @@ public final class TermClosure {
     }
 
     /** Returns the same hierarchy with other descriptions. */
-    TermClosure withDescriptions(Leaves newLeaves, TagFacts newFacts) {
+    public TermClosure withDescriptions(Leaves newLeaves, TagFacts newFacts) {
         return new TermClosure(this, history, newLeaves, Optional.of(newFacts), shapes);
     }
 
@@ -174,7 +175,7 @@ public final class TermClosure {
         return shapes;
     }
 
-    Leaves leaves() {
+    public Leaves leaves() {
         return leaves;
     }
 
@@ -199,10 +200,11 @@ public final class TermClosure {
         return plainNames;
     }
 
-    Segment plainNameTerms() {
+    public Segment plainNameTerms() {
         return plainNameTerms;
     }
 
+    @Override
     public Optional<Iri> probablyMeant(Iri unknown) {
         return suggester().nearest(unknown.value()).map(Iri::new);
     }
@@ -240,7 +242,7 @@ public final class TermClosure {
      */
     public static TermClosure of(Collection<Ontology> ontologies, OntologyScope scope, ConceptHistory history) {
         TermClosure closure =
-                new TermClosure(ontologies, scope, ReasonerSetup.Derivation.NONE, List.of(), Optional.empty(), history);
+                new TermClosure(ontologies, scope, Derivation.NONE, List.of(), Optional.empty(), history);
         closure.suggester(); // now, so that no request to a node waits for it
         return closure;
     }
@@ -250,7 +252,7 @@ public final class TermClosure {
      */
     public TermClosure successor(Collection<Ontology> ontologies) {
         TermClosure next =
-                new TermClosure(ontologies, scope, ReasonerSetup.Derivation.NONE, List.of(), Optional.empty(), history);
+                new TermClosure(ontologies, scope, Derivation.NONE, List.of(), Optional.empty(), history);
         next.suggester = suggester()
                 .changed(
                         next.mentioned::contains,
@@ -261,27 +263,27 @@ public final class TermClosure {
     }
 
     /** Adds the axioms that a reasoner derived from the ontologies. They do not change the {@link #version}. */
-    static TermClosure withDerived(
-            Collection<Ontology> ontologies, OntologyScope scope, ReasonerSetup.Derivation derived) {
+    public static TermClosure withDerived(
+            Collection<Ontology> ontologies, OntologyScope scope, Derivation derived) {
         return new TermClosure(ontologies, scope, derived, List.of(), Optional.empty(), new ConceptHistory());
     }
 
     /** Like {@link #withDerived}, for a reasoner that has also read tags, which state the given types. */
-    static TermClosure withFacts(
+    public static TermClosure withFacts(
             Collection<Ontology> ontologies,
             OntologyScope scope,
-            ReasonerSetup.Derivation derived,
+            Derivation derived,
             List<Axiom> types,
             TagFacts facts) {
         return new TermClosure(ontologies, scope, derived, types, Optional.of(facts), new ConceptHistory());
     }
 
-    ReasonerSetup.Derivation derivation() {
+    public Derivation derivation() {
         return derivation;
     }
 
     /** Returns the tags that a reasoner has read, or empty if it reads only ontologies. */
-    Optional<TagFacts> facts() {
+    public Optional<TagFacts> facts() {
         return facts;
     }
 
@@ -289,6 +291,7 @@ public final class TermClosure {
         return of(List.of());
     }
 
+    @Override
     public String version() {
         return version;
     }
@@ -311,6 +314,7 @@ public final class TermClosure {
         return new TagLint(this).unknownTerms(tag);
     }
 
+    @Override
     public boolean knows(Iri term) {
         return mentions(term.value());
     }
@@ -326,11 +330,22 @@ public final class TermClosure {
                 || Vocabulary.isReserved(term);
     }
 
+    @Override
+    public void forEachParent(String term, Consumer<String> broader, Consumer<String> type) {
+        int node = node(term);
+        if (node >= 0) {
+            terms.forEachNext(
+                    node,
+                    next -> broader.accept(names.get(next % names.size())),
+                    next -> type.accept(names.get(next % names.size())));
+        }
+    }
+
     public boolean isUnder(Iri term, Iri concept) {
         return isUnder(term.value(), concept.value());
     }
 
-    boolean isUnder(String term, String concept) {
+    public boolean isUnder(String term, String concept) {
         if (term.equals(concept)) {
             return true;
         }
@@ -399,7 +414,7 @@ public final class TermClosure {
     }
 
     /** Returns the warning for an unknown term. */
-    String unknown(Iri term) {
+    public String unknown(Iri term) {
         return "no ontology knows " + term + ": it matches only itself"
                 + probablyMeant(term)
                         .map(meant -> "; did you mean " + meant + "?")
@@ -411,7 +426,7 @@ public final class TermClosure {
     }
 
     /** Returns whether the term is reserved or is the subject of a triple in some document. */
-    boolean defines(String name) {
+    public boolean defines(String name) {
         return mentioned.contains(name) || Vocabulary.isReserved(name);
     }
 
@@ -426,17 +441,17 @@ public final class TermClosure {
     }
 
     /** Returns a term's node, or -1 if it occurs in no axiom. */
-    int node(Iri term) {
+    public int node(Iri term) {
         return node(term.value());
     }
 
-    int node(String name) {
+    public int node(String name) {
         Integer node = nodes.get(name);
         return node == null ? NO_NODE : node;
     }
 
     /** Returns the terms by node. */
-    List<String> names() {
+    public List<String> names() {
         return names;
     }
 
@@ -446,15 +461,15 @@ public final class TermClosure {
     }
 
     /** Returns the axioms, sorted. */
-    List<Axiom> axioms() {
+    public List<Axiom> axioms() {
         return axioms;
     }
 
-    Hierarchy terms() {
+    public Hierarchy terms() {
         return terms;
     }
 
-    Hierarchy predicates() {
+    public Hierarchy predicates() {
         return predicates;
     }
 
@@ -464,7 +479,7 @@ public final class TermClosure {
     }
 
     /** Returns a term's node in the predicate hierarchy. */
-    int predicateNode(int node, boolean swapped) {
+    public int predicateNode(int node, boolean swapped) {
         return hasSwaps && swapped ? names.size() + node : node;
     }
 
@@ -478,7 +493,7 @@ public final class TermClosure {
     }
 
     /** Returns whether a predicate node is the forward form of an IRI. */
-    boolean isNamedForward(int predicateNode) {
+    public boolean isNamedForward(int predicateNode) {
         return predicateNode < names.size() && !Axiom.isBlank(names.get(predicateNode));
     }
 
@@ -510,7 +525,7 @@ public final class TermClosure {
     }
 
     /** Returns the query terms that an advertised term matches: itself, its broader terms and its types. */
-    Set<String> matchedBy(Iri term) {
+    public Set<String> matchedBy(Iri term) {
         return new AnsweredTerms(this).matchedBy(term);
     }
 
@@ -520,7 +535,7 @@ public final class TermClosure {
     }
 
     /** Formats an axiom as a step of an explanation. */
-    String step(int index) {
+    public String step(int index) {
         Axiom axiom = axioms.get(index);
         String step = axiom.ntriples();
         if (derived.contains(axiom)) {

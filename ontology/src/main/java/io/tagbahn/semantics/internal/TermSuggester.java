@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * <p>Uses symmetric deletion: names are indexed by the hashes of their one-letter deletions, so a lookup costs one
  * binary search per letter.
  */
-final class TermSuggester {
+public final class TermSuggester {
 
     /** Only this many leading characters of a name are compared. */
     private static final int NAME_MAX = 64;
@@ -34,7 +34,7 @@ final class TermSuggester {
      */
     private final long[] parts;
 
-    TermSuggester(Collection<String> iris) {
+    public TermSuggester(Collection<String> iris) {
         this(new String[0], new long[0], term -> false, iris);
     }
 
@@ -89,12 +89,12 @@ final class TermSuggester {
      *
      * @param added terms that this suggester does not have
      */
-    TermSuggester changed(Predicate<String> stays, Collection<String> added) {
+    public TermSuggester changed(Predicate<String> stays, Collection<String> added) {
         return new TermSuggester(terms, parts, stays, added);
     }
 
     /** Returns the number of index entries for a term. */
-    static int entries(String iri) {
+    public static int entries(String iri) {
         return name(iri).length() + 1;
     }
 
@@ -115,7 +115,7 @@ final class TermSuggester {
     }
 
     /** Returns the closest known term, if one is close enough. */
-    Optional<String> nearest(String iri) {
+    public Optional<String> nearest(String iri) {
         String name = name(iri);
         if (name.isEmpty()) {
             return Optional.empty();

@@ -8,10 +8,10 @@ import org.apache.jena.graph.NodeFactory;
 /** The namespaces that matching uses. The terms of rdf, rdfs, owl and xsd are reserved and cannot be redefined. */
 public final class Vocabulary {
 
-    static final String RDF = Facts.RDF;
-    static final String RDFS = Facts.RDFS;
-    static final String OWL = Facts.OWL;
-    static final String XSD = Facts.XSD;
+    public static final String RDF = Facts.RDF;
+    public static final String RDFS = Facts.RDFS;
+    public static final String OWL = Facts.OWL;
+    public static final String XSD = Facts.XSD;
     public static final String SKOS = Facts.SKOS;
 
     private Vocabulary() {}
@@ -26,7 +26,7 @@ public final class Vocabulary {
         return iri.substring(0, namespaceLength(iri));
     }
 
-    static int namespaceLength(String iri) {
+    public static int namespaceLength(String iri) {
         for (int length = iri.length(); length > 0; length--) {
             char last = iri.charAt(length - 1);
             if (last == '#' || last == '/' || last == ':') {

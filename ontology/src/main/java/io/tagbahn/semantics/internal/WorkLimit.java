@@ -2,12 +2,12 @@
 package io.tagbahn.semantics.internal;
 
 /** Ends a search that takes too many steps. A step is about one hash lookup. Not thread-safe, except for {@link #NONE}. */
-final class WorkLimit {
+public final class WorkLimit {
 
-    static final WorkLimit NONE = new WorkLimit(0);
+    public static final WorkLimit NONE = new WorkLimit(0);
 
     /** Thrown when the steps are used up. It has no stack trace, so one instance serves all searches. */
-    static final class Exceeded extends RuntimeException {
+    public static final class Exceeded extends RuntimeException {
         @SuppressWarnings("StaticAssignmentOfThrowable") // immutable, and thrown on a hot path
         private static final Exceeded INSTANCE = new Exceeded();
 
@@ -18,12 +18,12 @@ final class WorkLimit {
 
     private long stepsLeft;
 
-    WorkLimit(int steps) {
+    public WorkLimit(int steps) {
         this.stepsLeft = steps;
     }
 
     /** Call this before taking the steps. */
-    void spend(long steps) {
+    public void spend(long steps) {
         if (this != NONE) {
             stepsLeft -= steps;
             if (stepsLeft < 0) {

@@ -28,10 +28,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which tags a description becomes, and how they are shown. */
-class DescriptionTest {
+public class DescriptionTest {
 
-    static final String NS = "https://shop.example/ns#";
-    static final String PREFIXES =
+    public static final String NS = "https://shop.example/ns#";
+    public static final String PREFIXES =
             "@prefix : <%s> . @prefix rdf: <%s> . @prefix rdfs: <%s> . @prefix owl: <%s> . @prefix xsd: <%s> .\n"
                     .formatted(NS, Vocabulary.RDF, Vocabulary.RDFS, Vocabulary.OWL, Vocabulary.XSD);
 
@@ -54,7 +54,7 @@ class DescriptionTest {
         return Description.read("acme.ttl", utf8(PREFIXES + turtle));
     }
 
-    static List<String> tags(String turtle) {
+    public static List<String> tags(String turtle) {
         return describe(turtle).tags().stream().map(Tag::spelling).toList();
     }
 
@@ -260,7 +260,7 @@ class DescriptionTest {
     }
 
     /** Each parse gives the blank nodes new labels. */
-    static Model model(List<String> statements) {
+    public static Model model(List<String> statements) {
         Model model = ModelFactory.createDefaultModel();
         RDFParser.fromString(PREFIXES + String.join("\n", statements), Lang.TURTLE)
                 .parse(model);

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Generates rules, ontologies, descriptions and shared facts over a vocabulary so small that they often interact. */
-final class RandomDescriptions {
+public final class RandomDescriptions {
 
     static final String PREFIXES = "@prefix : <" + TestOntologies.EX + "> .\n";
 
@@ -41,22 +41,22 @@ final class RandomDescriptions {
 
     private final Random random;
 
-    RandomDescriptions(Random random) {
+    public RandomDescriptions(Random random) {
         this.random = random;
     }
 
-    static Reasoning reasoning(String rules) {
+    public static Reasoning reasoning(String rules) {
         return rules.equals("rdfs")
                 ? Reasoning.rdfs()
                 : Reasoning.rules("test.rules", (PREFIXES + rules).getBytes(StandardCharsets.UTF_8));
     }
 
-    static Description description(String turtle) {
+    public static Description description(String turtle) {
         return Description.read("provider.ttl", (PREFIXES + turtle + " .").getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns a text for {@link #reasoning}. */
-    String rules() {
+    public String rules() {
         if (random.nextInt(6) == 0) {
             return "rdfs";
         }
@@ -84,7 +84,7 @@ final class RandomDescriptions {
                         pick(bound));
     }
 
-    String ontology() {
+    public String ontology() {
         List<String> axioms = List.of(
                 ":C rdfs:subClassOf :C",
                 ":C rdfs:subClassOf :C",
@@ -110,13 +110,13 @@ final class RandomDescriptions {
     }
 
     /** Replaces {@code :other} in the tags of a description, because only edited tags can have the generated IRI of another one. */
-    static List<Tag> referringTo(String other, Description description) {
+    public static List<Tag> referringTo(String other, Description description) {
         return description.tags().stream()
                 .map(tag -> Tag.parse(tag.spelling().replace(expand(":other"), expand(other))))
                 .toList();
     }
 
-    String provider() {
+    public String provider() {
         List<String> usual = List.of(
                 ":n 0",
                 ":n 1",
@@ -138,7 +138,7 @@ final class RandomDescriptions {
                 + (random.nextInt(8) == 0 ? " ; " + pick(odd) : ""));
     }
 
-    Tag sharedTag(String other) {
+    public Tag sharedTag(String other) {
         return Tag.parse(expand(fill(pick(List.of(
                 ":I :P :I",
                 ":I a :C",
@@ -148,18 +148,18 @@ final class RandomDescriptions {
                 ":C")))));
     }
 
-    static String expand(String text) {
+    public static String expand(String text) {
         return text.replaceAll("(?<!\\S):(\\w+)", "<" + TestOntologies.EX + "$1>");
     }
 
-    String fill(String template) {
+    public String fill(String template) {
         return Pattern.compile(":[CPI]\\b")
                 .matcher(template)
                 .replaceAll(term -> term.group().toLowerCase(Locale.ROOT)
                         + random.nextInt(term.group().equals(":C") ? 6 : 3));
     }
 
-    <T> T pick(List<T> choices) {
+    public <T> T pick(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
     }
 }

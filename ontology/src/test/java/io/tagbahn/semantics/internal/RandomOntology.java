@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Random;
 
 /** Generates small ontologies with every kind of axiom, and tags and queries. Deterministic for a seed. */
-final class RandomOntology {
+public final class RandomOntology {
 
     private static final String[] KINDS = {
         "rdfs:subClassOf",
@@ -54,7 +54,7 @@ final class RandomOntology {
     }
 
     /** Uses generated terms. */
-    static RandomOntology small(long seed) {
+    public static RandomOntology small(long seed) {
         Random random = new Random(seed);
         List<Iri> terms = new ArrayList<>();
         int size = 3 + random.nextInt(10);
@@ -69,7 +69,7 @@ final class RandomOntology {
         return new RandomOntology(new Random(seed), terms);
     }
 
-    String turtle() {
+    public String turtle() {
         StringBuilder text = new StringBuilder();
         int axioms = random.nextInt(terms.size() * 2);
         for (int i = 0; i < axioms; i++) {

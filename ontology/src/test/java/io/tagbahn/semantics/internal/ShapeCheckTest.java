@@ -47,7 +47,7 @@ class ShapeCheckTest {
     }
 
     private static ShapeCheck check(String turtle) {
-        return ShapeCheck.of(List.of(ontology(turtle)));
+        return compile(List.of(ontology(turtle)));
     }
 
     private static List<String> violations(ShapeCheck check, String description) {
@@ -71,7 +71,7 @@ class ShapeCheckTest {
 
     @Test
     void blankNodesOfDifferentOntologiesStayApart() {
-        ShapeCheck check = ShapeCheck.of(Stream.of(
+        ShapeCheck check = compile(Stream.of(
                         "[] sh:targetClass :Air ; sh:property [ sh:path :zone ; sh:in ( :eu ) ] .",
                         "[] sh:targetClass :Sea ; sh:property [ sh:path :port ; sh:minCount 1 ] .")
                 .map(turtle -> new OntologyParser()
@@ -165,7 +165,7 @@ class ShapeCheckTest {
         Ontology zones = TestOntologies.turtle("urn:zones", ":eu :open true . :mars :open false .");
         Ontology unrelated = TestOntologies.turtle("urn:other", ":eu rdfs:label 'Europe' .");
 
-        ShapeCheck check = ShapeCheck.of(List.of(shapes.condensed(), zones, unrelated.condensed()));
+        ShapeCheck check = compile(List.of(shapes.condensed(), zones, unrelated.condensed()));
 
         assertThat(violations(check, ":acme a :Carrier ; :zone :eu .")).isEmpty();
         assertThat(violations(check, ":acme a :Carrier ; :zone :mars ."))
@@ -315,5 +315,9 @@ class ShapeCheckTest {
         } else {
             assertThat(messages).singleElement().asString().contains(warning);
         }
+    }
+
+    static ShapeCheck compile(List<Ontology> ontologies) {
+        return ShapeCheck.of(ontologies, TermClosure.of(ontologies));
     }
 }

@@ -40,7 +40,7 @@ class ShapeParityTest {
         for (int seed = 0; seed < SEEDS; seed++) {
             Generator random = new Generator(new Random(seed * 0x9E3779B97F4A7C15L));
             String ontology = TAXONOMY + random.shapes();
-            ShapeCheck check = ShapeCheck.of(List.of(ShapeCheckTest.ontology(ontology)));
+            ShapeCheck check = ShapeCheckTest.compile(List.of(ShapeCheckTest.ontology(ontology)));
             assertThat(check.warnings()).as(ontology).isEmpty();
             for (int i = 0; i < DESCRIPTIONS; i++) {
                 String provider = random.oneOf(":acme", "<>", "<#me>");

@@ -39,7 +39,7 @@ final class StatedFactsTest {
     void onlyVersionsAndCopiesAreHidden(String ofOtherHost, String patterns, boolean counts) {
         List<String> acme = statements("acme a card; acme offers offer; offer status new");
         StatedFacts facts = new StatedFacts(
-                TermClosure.withDerived(List.of(), OntologyScope.EVERYTHING, ReasonerSetup.Derivation.NONE),
+                TermClosure.withDerived(List.of(), OntologyScope.EVERYTHING, Derivation.NONE),
                 Set.of(NS + "offers", NS + "status", NS + "rating"),
                 () -> {});
         facts.addTags("acme", acme);

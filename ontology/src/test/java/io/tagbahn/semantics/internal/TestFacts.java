@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Runs selectors on descriptions, without a registry. */
-final class TestFacts {
+public final class TestFacts {
 
     private static final String PREFIXES =
             "PREFIX : <https://shop.example/ns#> PREFIX prov: <http://www.w3.org/ns/prov#> PREFIX rdf: <%s> PREFIX xsd: <%s>\n"
@@ -25,11 +25,11 @@ final class TestFacts {
 
     private TestFacts() {}
 
-    static FactGraph graphOf(List<String> descriptions) {
+    public static FactGraph graphOf(List<String> descriptions) {
         return graphOf(Reasoning.rdfs(), List.of(), descriptions);
     }
 
-    static FactGraph graphOf(Reasoning reasoning, List<Ontology> ontologies, List<String> descriptions) {
+    public static FactGraph graphOf(Reasoning reasoning, List<Ontology> ontologies, List<String> descriptions) {
         List<String> tags = descriptions.stream()
                 .map(turtle -> Description.read("provider.ttl", (PREFIXES + turtle).getBytes(StandardCharsets.UTF_8)))
                 .flatMap(description -> description.tags().stream())
@@ -43,12 +43,12 @@ final class TestFacts {
     }
 
     /** The time limit is a million reads of the clock. */
-    static Providers select(FactGraph graph, String where) {
+    public static Providers select(FactGraph graph, String where) {
         return select(graph, where, Map.of());
     }
 
     /** @param values in Turtle's syntax */
-    static Providers select(FactGraph graph, String where, Map<String, String> values) {
+    public static Providers select(FactGraph graph, String where, Map<String, String> values) {
         Budget budget = new Budget(
                 100_000,
                 new AtomicLong()::incrementAndGet,
@@ -58,7 +58,7 @@ final class TestFacts {
         return graph.select(values.isEmpty() ? selector : selector.withTurtle(values), budget);
     }
 
-    static List<String> names(Providers providers) {
+    public static List<String> names(Providers providers) {
         return providers.iris().stream()
                 .map(iri -> iri.replaceAll("^[^#]*#|~.*", ""))
                 .toList();

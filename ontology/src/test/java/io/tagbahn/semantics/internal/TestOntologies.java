@@ -11,52 +11,52 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /** The ontologies that the tests read. */
-final class TestOntologies {
+public final class TestOntologies {
 
-    static final String EX = "http://example.org/t#";
+    public static final String EX = "http://example.org/t#";
 
     private TestOntologies() {}
 
-    static Ontology load(String file, String iri) {
+    public static Ontology load(String file, String iri) {
         RdfFormat format = RdfFormat.ofFileName(file).orElseThrow();
         return new OntologyParser().parse(new Iri(iri), format, bytes("/ontologies/" + file));
     }
 
-    static Ontology dbpedia() {
+    public static Ontology dbpedia() {
         return load("dbpedia-ontology.ttl", "http://dbpedia.org/ontology/");
     }
 
-    static Ontology schemaOrg() {
+    public static Ontology schemaOrg() {
         return load("schemaorg-30.0-all-https.ttl", "https://schema.org/");
     }
 
-    static Ontology saref() {
+    public static Ontology saref() {
         return load("saref-core-v3.owl.rdf", "https://saref.etsi.org/core/");
     }
 
-    static Ontology pizza() {
+    public static Ontology pizza() {
         return load("pizza.owl.rdf", "http://www.co-ode.org/ontologies/pizza/pizza.owl");
     }
 
-    static Ontology wine() {
+    public static Ontology wine() {
         return load("wine.owl", "http://www.w3.org/TR/2003/CR-owl-guide-20030818/wine");
     }
 
-    static Ontology food() {
+    public static Ontology food() {
         return load("food.owl", "http://www.w3.org/TR/2003/CR-owl-guide-20030818/food");
     }
 
-    static Ontology obras() {
+    public static Ontology obras() {
         return new OntologyParser()
                 .parse(new Iri("http://example.org/obras"), RdfFormat.TURTLE, bytes("/io/tagbahn/casestudy/obras.ttl"));
     }
 
     /** A document in Turtle whose empty prefix is {@link #EX}. */
-    static Ontology turtle(String body) {
+    public static Ontology turtle(String body) {
         return turtle("http://example.org/t", body);
     }
 
-    static Ontology turtle(String iri, String body) {
+    public static Ontology turtle(String iri, String body) {
         String head = """
                 @prefix : <http://example.org/t#> .
                 @prefix rdf: <http://www.w3.org/1999/02/22-rdf-syntax-ns#> .
@@ -68,7 +68,7 @@ final class TestOntologies {
                 .parse(new Iri(iri), RdfFormat.TURTLE, (head + body).getBytes(StandardCharsets.UTF_8));
     }
 
-    static byte[] bytes(String resource) {
+    public static byte[] bytes(String resource) {
         try (InputStream in = Objects.requireNonNull(TestOntologies.class.getResourceAsStream(resource), resource)) {
             return in.readAllBytes();
         } catch (IOException e) {

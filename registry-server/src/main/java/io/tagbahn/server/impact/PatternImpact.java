@@ -5,6 +5,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.internal.DefinitionChange;
 import io.tagbahn.semantics.internal.DefinitionChange.Side;
+import io.tagbahn.semantics.internal.StatedFact;
 import io.tagbahn.semantics.internal.SelectionReport;
 import io.tagbahn.semantics.internal.StatedFacts;
 import io.tagbahn.server.callers.Replay;
@@ -95,8 +96,8 @@ final class PatternImpact {
     }
 
     /** Returns the facts about a provider that a query may read beyond its required patterns. */
-    private static Set<StatedFacts.Fact> otherFacts(StatedFacts.View view, String provider, SelectionReport report) {
-        Set<StatedFacts.Fact> facts = new HashSet<>(view.reachable(provider, report.factTerms()));
+    private static Set<StatedFact> otherFacts(StatedFacts.View view, String provider, SelectionReport report) {
+        Set<StatedFact> facts = new HashSet<>(view.reachable(provider, report.factTerms()));
         facts.removeAll(view.reachable(provider, report.patterns().iris().collect(Collectors.toSet())));
         return facts;
     }

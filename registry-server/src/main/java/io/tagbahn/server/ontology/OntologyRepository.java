@@ -17,6 +17,7 @@ import io.tagbahn.semantics.StorableOntology;
 import io.tagbahn.semantics.internal.ConceptHistory;
 import io.tagbahn.semantics.internal.DefinitionChange;
 import io.tagbahn.semantics.internal.DefinitionChange.Side;
+import io.tagbahn.semantics.internal.StatedFact;
 import io.tagbahn.semantics.internal.Jena;
 import io.tagbahn.semantics.internal.MemoryBudget;
 import io.tagbahn.semantics.internal.OntologyParser;
@@ -579,14 +580,14 @@ public final class OntologyRepository {
      *
      * @return a stage that fails with {@link Overloaded} if the heap has no room
      */
-    public CompletionStage<List<StatedFacts.Fact>> readFacts(Set<String> terms, Runnable checkDeadline) {
+    public CompletionStage<List<StatedFact>> readFacts(Set<String> terms, Runnable checkDeadline) {
         KeptFacts kept = keptFacts;
         if (kept.version().equals(active.closure().version()) && kept.terms().containsAll(terms)) {
             return CompletableFuture.completedFuture(kept.facts());
         }
         return submit(() -> {
             StatedFacts reader = new StatedFacts(active.closure(), terms, checkDeadline);
-            List<StatedFacts.Fact> facts = new ArrayList<>();
+            List<StatedFact> facts = new ArrayList<>();
             for (OntologyHead head : active.present()) {
                 HeapBudget memory = HeapBudget.forCopy();
                 facts.addAll(reader.readFacts(parseStored(head, memory), memory));
@@ -598,7 +599,7 @@ public final class OntologyRepository {
         });
     }
 
-    private record KeptFacts(String version, Set<String> terms, List<StatedFacts.Fact> facts) {}
+    private record KeptFacts(String version, Set<String> terms, List<StatedFact> facts) {}
 
     /** Runs a task on the repository's executor, in order with the document changes. */
     public <T> CompletionStage<T> submit(Supplier<T> work) {

@@ -42,10 +42,10 @@ public final class Budget {
     private final long endNanos;
 
     /** What the query's comparisons have met. It is here because every part of a run has the budget. */
-    final Mismatches mismatches = new Mismatches();
+    public final Mismatches mismatches = new Mismatches();
 
     /** Present for a selector. */
-    Doubt.@Nullable Run run;
+    public Doubt.@Nullable Run run;
 
     private boolean isolatesRows;
     private long steps;
@@ -96,7 +96,7 @@ public final class Budget {
         return context;
     }
 
-    Context newContext(RewriteFactory optimizers) {
+    public Context newContext(RewriteFactory optimizers) {
         // The global context belongs to the application, and could turn off the optimizer that enforces the limits.
         Context context = new Context();
         context.set(ARQ.optimization, true);

@@ -61,7 +61,7 @@ public final class CheckedQuery {
     }
 
     /** @param isFunction accepts the IRIs of the functions that the query may call */
-    static Query parse(String text, Predicate<String> isFunction) {
+    public static Query parse(String text, Predicate<String> isFunction) {
         Query query;
         try {
             query = QueryFactory.parse(new ResolvingQuery(), text, null, Syntax.syntaxSPARQL_11);

@@ -53,7 +53,7 @@ public final class ComparableValues {
         return literal;
     }
 
-    static void check(NodeValue value) {
+    public static void check(NodeValue value) {
         if (value.isDuration()) {
             FIELD_MAX.forEach((field, max) -> {
                 Number amount = value.getDuration().getField(field);

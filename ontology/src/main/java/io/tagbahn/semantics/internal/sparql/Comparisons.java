@@ -22,7 +22,6 @@ import org.apache.jena.sparql.core.VarExprList;
 import org.apache.jena.sparql.engine.binding.Binding;
 import org.apache.jena.sparql.engine.binding.BindingFactory;
 import org.apache.jena.sparql.expr.E_Equals;
-import org.apache.jena.sparql.expr.E_LogicalAnd;
 import org.apache.jena.sparql.expr.E_LogicalNot;
 import org.apache.jena.sparql.expr.E_LogicalOr;
 import org.apache.jena.sparql.expr.E_NotEquals;
@@ -49,8 +48,6 @@ import org.jspecify.annotations.Nullable;
  * these parameters, so the rest of the query has the same rows for all of their values. Immutable once constructed.
  */
 final class Comparisons {
-
-    private static final Set<Class<?>> CONNECTIVES = Set.of(E_LogicalAnd.class, E_LogicalOr.class, E_LogicalNot.class);
 
     /** A deeper condition stays in the query, because a calling thread may have a small stack. */
     private static final int DEPTH_MAX = 32;
@@ -90,11 +87,6 @@ final class Comparisons {
         return compared.removeAll(new QueryTerms(split.rest).read) ? of(rows, compared) : split;
     }
 
-    /** These compute no value, so any thread can evaluate them. */
-    static boolean isOperator(Expr expression) {
-        return CONNECTIVES.contains(expression.getClass()) || Mismatches.isComparison(expression);
-    }
-
     /** A filter can be applied after the expressions of {@code SELECT} and {@code ORDER BY}, because they only add variables. */
     private static Op replaceFilter(Op rows, Function<OpFilter, Op> replacement) {
         if (rows instanceof OpExtend extend) {
@@ -128,7 +120,7 @@ final class Comparisons {
     }
 
     private Op withoutConditions(OpFilter filter) {
-        seesProvider = OpVars.visibleVars(filter).contains(ProviderQuery.PROVIDER);
+        seesProvider = OpVars.visibleVars(filter).contains(SelectorVariables.PROVIDER);
         List<Expr> others = new ArrayList<>();
         VarExprList bound = new VarExprList();
         for (Expr condition : filter.getExprs()) {
@@ -175,7 +167,7 @@ final class Comparisons {
             Expr either = new E_LogicalOr(fixed, withArguments(varying, bound));
             return list instanceof E_NotOneOf ? new E_LogicalNot(either) : either;
         } else if (expression instanceof Watched
-                || (isOperator(expression) && (!namesProvider(expression) || readsParameter(expression)))) {
+                || (Mismatches.isOperator(expression) && (!namesProvider(expression) || readsParameter(expression)))) {
             return withArguments(expression, bound);
         }
         Var operand = Var.alloc(".operand" + operands.size());
@@ -190,7 +182,7 @@ final class Comparisons {
 
     /** Such a comparison with anything but a parameter stays in the query, where {@link OriginalNames} finds it. */
     private static boolean namesProvider(Expr call) {
-        Expr provider = new ExprVar(ProviderQuery.PROVIDER);
+        Expr provider = new ExprVar(SelectorVariables.PROVIDER);
         return call instanceof E_OneOfBase list
                 ? list.getLHS().equals(provider)
                 : (call instanceof E_Equals || call instanceof E_NotEquals)
@@ -210,7 +202,7 @@ final class Comparisons {
 
     /** Returns whether a row of the outer filter has a provider, or may get one later. */
     boolean mayHaveProvider(Binding row, Binding values) {
-        return !seesProvider || row.contains(ProviderQuery.PROVIDER) || values.contains(ProviderQuery.PROVIDER);
+        return !seesProvider || row.contains(SelectorVariables.PROVIDER) || values.contains(SelectorVariables.PROVIDER);
     }
 
     List<@Nullable NodeValue> operandsOf(Binding row, Function<Node, NodeValue> parser) {
@@ -274,8 +266,8 @@ final class Comparisons {
         }
 
         private boolean judge(@Nullable Node provider) {
-            boolean isNamed = provider != null && seesProvider && !values.contains(ProviderQuery.PROVIDER);
-            Binding named = isNamed ? BindingFactory.binding(ProviderQuery.PROVIDER, provider) : BindingFactory.empty();
+            boolean isNamed = provider != null && seesProvider && !values.contains(SelectorVariables.PROVIDER);
+            Binding named = isNamed ? BindingFactory.binding(SelectorVariables.PROVIDER, provider) : BindingFactory.empty();
             return meter.watcher.judge(verdict, named, environment);
         }
 

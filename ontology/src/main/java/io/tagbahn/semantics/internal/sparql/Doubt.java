@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.sparql;
 
-import static io.tagbahn.semantics.internal.sparql.ProviderQuery.PROVIDER;
+import static io.tagbahn.semantics.internal.sparql.SelectorVariables.PROVIDER;
 
 import java.util.HashSet;
 import java.util.List;
@@ -25,13 +25,13 @@ import org.apache.jena.sparql.util.Symbol;
  * A test within a negation, which lets the negation match if a provider's value leaves the result in doubt. Its arguments are the test
  * and the operands that its {@link Site} describes.
  */
-final class Doubt extends ExprFunctionN {
+public final class Doubt extends ExprFunctionN {
 
     /** The key of the {@link Run} in a query's context. */
     static final Symbol RUN = Symbol.create("urn:tagbahn:run");
 
     /** What a test needs to know of the run of a selector. */
-    record Run(PatternKinds kinds, Binding values, Mismatches mismatches, Map<Triple, Owners> owners) {}
+    public record Run(PatternKinds kinds, Binding values, Mismatches mismatches, Map<Triple, Owners> owners) {}
 
     /**
      * To whom some facts belong.
@@ -49,11 +49,11 @@ final class Doubt extends ExprFunctionN {
      * @param own for each of the provider's values, the predicates of which it may be an object
      * @param isEquality whether the test looks for the first value among the given ones
      */
-    record Site(String text, boolean excludes, List<List<Node>> own, int rivals, boolean isEquality) {}
+    public record Site(String text, boolean excludes, List<List<Node>> own, int rivals, boolean isEquality) {}
 
     private final Site site;
 
-    Doubt(ExprList arguments, Site site) {
+    public Doubt(ExprList arguments, Site site) {
         super("doubt", arguments);
         this.site = site;
     }

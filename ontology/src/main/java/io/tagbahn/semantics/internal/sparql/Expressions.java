@@ -11,12 +11,12 @@ import org.apache.jena.sparql.expr.ExprFunctionN;
 import org.apache.jena.sparql.expr.ExprList;
 
 /** Rebuilds expressions. */
-final class Expressions {
+public final class Expressions {
 
     private Expressions() {}
 
     /** Returns a call of the same function with other arguments. It must have at least one. */
-    static Expr withArguments(ExprFunction function, List<Expr> arguments) {
+    public static Expr withArguments(ExprFunction function, List<Expr> arguments) {
         return switch (function) {
             case ExprFunction1 unary -> unary.copy(arguments.get(0));
             case ExprFunction2 binary -> binary.copy(arguments.get(0), arguments.get(1));

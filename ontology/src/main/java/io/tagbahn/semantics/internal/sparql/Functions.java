@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * The functions that a selector may call by IRI: the XSD casts, and ARQ's pure functions on strings and numbers. No class is loaded by
  * a name in the query.
  */
-final class Functions extends FunctionRegistry {
+public final class Functions extends FunctionRegistry {
 
     private static final String AFN = ARQConstants.ARQFunctionLibraryURI;
     private static final Pattern ARITHMETIC = Pattern.compile("abs|ceiling|floor|round.*|numeric-.*|min|max|sqrt");
@@ -77,7 +77,7 @@ final class Functions extends FunctionRegistry {
         this.budget = budget;
     }
 
-    static @Nullable FunctionFactory find(String iri) {
+    public static @Nullable FunctionFactory find(String iri) {
         return KNOWN.get(iri);
     }
 

@@ -39,19 +39,19 @@ import org.apache.jena.sparql.function.FunctionEnv;
  *
  * <p>It also turns whatever a function throws into SPARQL's expression error, which affects only the current row.
  */
-final class MeteredValues extends StringValues {
+public final class MeteredValues extends StringValues {
 
     private final Budget budget;
 
     /** Watches the comparisons of the expressions that this object meters. */
-    final Mismatches.Watcher watcher;
+    public final Mismatches.Watcher watcher;
 
     /** Nesting depth of the functions that are being evaluated. */
     private int depth;
     /** Total length of the arguments evaluated so far for those functions. */
     private long argumentChars;
 
-    MeteredValues(Budget budget) {
+    public MeteredValues(Budget budget) {
         this.budget = budget;
         this.watcher = budget.mismatches.new Watcher();
     }
@@ -161,7 +161,7 @@ final class MeteredValues extends StringValues {
                 Aggregator aggregator = retained(each.getAggregator());
                 if (budget.isForSelector()) {
                     aggregator = SelectorAggregate.of(
-                            aggregator, group.getGroupVars().contains(ProviderQuery.PROVIDER));
+                            aggregator, group.getGroupVars().contains(SelectorVariables.PROVIDER));
                 }
                 aggregated.add(new ExprAggregator(each.getVar(), aggregator));
             }

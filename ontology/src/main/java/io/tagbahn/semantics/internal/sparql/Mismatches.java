@@ -24,6 +24,9 @@ import org.apache.jena.sparql.expr.E_GreaterThan;
 import org.apache.jena.sparql.expr.E_GreaterThanOrEqual;
 import org.apache.jena.sparql.expr.E_LessThan;
 import org.apache.jena.sparql.expr.E_LessThanOrEqual;
+import org.apache.jena.sparql.expr.E_LogicalAnd;
+import org.apache.jena.sparql.expr.E_LogicalNot;
+import org.apache.jena.sparql.expr.E_LogicalOr;
 import org.apache.jena.sparql.expr.E_NotEquals;
 import org.apache.jena.sparql.expr.E_NotOneOf;
 import org.apache.jena.sparql.expr.E_OneOf;
@@ -45,7 +48,9 @@ import org.jspecify.annotations.Nullable;
  * <p>An order such as {@code <} fails if the {@link ValueOrder} cannot compare the values. An equality of different kinds is often meant to be false, so
  * it fails only between a boolean, a date or a time and the string that spells it. An inequality also fails between an IRI and its name.
  */
-final class Mismatches {
+public final class Mismatches {
+
+    private static final Set<Class<?>> CONNECTIVES = Set.of(E_LogicalAnd.class, E_LogicalOr.class, E_LogicalNot.class);
 
     private static final Set<Class<?>> ORDERS =
             Set.of(E_LessThan.class, E_LessThanOrEqual.class, E_GreaterThan.class, E_GreaterThanOrEqual.class);
@@ -64,7 +69,7 @@ final class Mismatches {
      * @param problem continues the sentence of which the condition is the subject
      * @param provider the IRI of the row's provider, or empty
      */
-    record Mismatch(String condition, String problem, String provider) {}
+    public record Mismatch(String condition, String problem, String provider) {}
 
     /** What the comparisons of one evaluation of a watched expression have met. */
     private static final class Findings {
@@ -84,6 +89,11 @@ final class Mismatches {
 
     /** Whether a condition has let a row pass because of a mismatch. Until then, no verdict has anything to do. */
     private boolean hasPassed;
+
+    /** These compute no value, so any thread can evaluate them. */
+    public static boolean isOperator(Expr expression) {
+        return CONNECTIVES.contains(expression.getClass()) || isComparison(expression);
+    }
 
     static boolean isComparison(Expr expression) {
         return ORDERS.contains(expression.getClass())
@@ -125,11 +135,11 @@ final class Mismatches {
     }
 
     /** Hands the mismatches of the outer filter to a consumer, with their rows, instead of reporting them. */
-    void divertOuterRows(BiConsumer<Mismatch, Binding> consumer) {
+    public void divertOuterRows(BiConsumer<Mismatch, Binding> consumer) {
         outerRows = consumer;
     }
 
-    void report(Mismatch mismatch) {
+    public void report(Mismatch mismatch) {
         if (depth > 0) {
             Findings enclosing = findings();
             enclosing.nested = lesser(enclosing.nested, mismatch);
@@ -145,7 +155,7 @@ final class Mismatches {
     }
 
     private static String providerOf(Binding row) {
-        Node provider = row.get(ProviderQuery.PROVIDER);
+        Node provider = row.get(SelectorVariables.PROVIDER);
         return provider != null && provider.isURI() ? provider.getURI() : "";
     }
 
@@ -160,11 +170,11 @@ final class Mismatches {
         return findings;
     }
 
-    boolean hasPassed() {
+    public boolean hasPassed() {
         return hasPassed;
     }
 
-    Optional<Diagnostic> diagnostic() {
+    public Optional<Diagnostic> diagnostic() {
         return Optional.ofNullable(least).map(mismatch -> {
             String problem = "the condition " + mismatch.condition + " " + mismatch.problem;
             return mismatch.provider.isEmpty()
@@ -174,7 +184,7 @@ final class Mismatches {
     }
 
     /** Connects the marks of one plan with these mismatches. */
-    final class Watcher {
+    public final class Watcher {
         private final Map<Site, Check> checks = new HashMap<>();
 
         /** Makes a comparison follow the {@link ValueOrder}, and returns any other call as it is. */
@@ -209,7 +219,7 @@ final class Mismatches {
         }
 
         /** Returns whether a row that has passed some watched conditions meets them, and reports its mismatches. */
-        boolean judge(Verdict verdict, Binding row, FunctionEnv environment) {
+        public boolean judge(Verdict verdict, Binding row, FunctionEnv environment) {
             boolean isMet = true;
             for (Site site : verdict.sites) {
                 Check check = checks.get(site); // a lookup may have replaced the condition
@@ -230,7 +240,7 @@ final class Mismatches {
     private Expr observe(Expr expression, boolean isDeep) {
         if (!(expression instanceof ExprFunction call)
                 || call.numArgs() == 0
-                || !(isDeep || Comparisons.isOperator(call) || call instanceof MeteredValues.Metered)) {
+                || !(isDeep || isOperator(call) || call instanceof MeteredValues.Metered)) {
             return expression;
         }
         List<Expr> arguments = new ArrayList<>(call.numArgs());

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.sparql;
 
-import static io.tagbahn.semantics.internal.sparql.ProviderQuery.PROVIDER;
+import static io.tagbahn.semantics.internal.sparql.SelectorVariables.PROVIDER;
 
 import io.tagbahn.semantics.internal.sparql.Ownership.Edge;
+import io.tagbahn.semantics.internal.sparql.PatternKinds.Probe;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -53,9 +54,6 @@ import org.apache.jena.sparql.util.FmtUtils;
  * for a graph that has such values.
  */
 final class Negations {
-
-    /** A negation looks for some terms of the query among the objects of some predicates. A term may be a variable that gets a value. */
-    record Probe(List<Node> predicates, List<Node> terms) {}
 
     final Set<Probe> probes = new HashSet<>();
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.sparql;
 
-import static io.tagbahn.semantics.internal.sparql.ProviderQuery.PROVIDER;
+import static io.tagbahn.semantics.internal.sparql.SelectorVariables.PROVIDER;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * Plans blocks of triple patterns and paths: it spells out paths, orders the patterns, tests each condition as soon as its
  * variables have values, and looks up what a condition requires. Confined to the query's thread.
  */
-final class PatternBlocks {
+public final class PatternBlocks {
 
     /** A block is planned once for each variable of a condition with {@code ||}, if there are no more than this. */
     private static final int ALTERNATIVES_MAX = 8;
@@ -76,7 +76,7 @@ final class PatternBlocks {
     }
 
     /** The sequences of an unoptimized query have only patterns and paths. */
-    static boolean isBlock(Op operation) {
+    public static boolean isBlock(Op operation) {
         return operation instanceof OpBGP || operation instanceof OpPath || operation instanceof OpSequence;
     }
 

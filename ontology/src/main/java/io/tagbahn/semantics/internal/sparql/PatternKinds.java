@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.jena.graph.Graph;
@@ -28,6 +29,9 @@ import org.apache.jena.vocabulary.RDF;
  * the string {@code "EUR"} where all facts have IRIs. {@link Mismatches} does the same for comparisons. Thread-safe.
  */
 public final class PatternKinds {
+
+    /** A negation looks for some terms of the query among the objects of some predicates. A term may be a variable that gets a value. */
+    public record Probe(List<Node> predicates, List<Node> terms) {}
 
     private record Key(Node predicate, String kind) {}
 
@@ -48,7 +52,7 @@ public final class PatternKinds {
     }
 
     /** Returns whether a negation may meet an object whose kind none of its terms has. */
-    boolean meetsOtherKind(Negations.Probe probe, Binding values) {
+    public boolean meetsOtherKind(Probe probe, Binding values) {
         Set<String> given = probe.terms().stream()
                 .map(term -> Var.lookup(values, term))
                 .filter(Node::isConcrete)
@@ -93,16 +97,19 @@ public final class PatternKinds {
         });
     }
 
-    /** @param names returns the graph's name for a term of the query */
-    public void check(ProviderQuery query, Binding values, UnaryOperator<Node> names, Consumer<Diagnostic> warnings) {
+    /**
+     * @param format writes a term as the query would
+     * @param names returns the graph's name for a term of the query
+     */
+    public void check(List<Triple> patterns, Function<Node, String> format, Binding values, UnaryOperator<Node> names, Consumer<Diagnostic> warnings) {
         values.forEach(
-                (variable, value) -> mismatchOf(query, variable, value, names).ifPresent(warnings));
+                (variable, value) -> mismatchOf(patterns, format, variable, value, names).ifPresent(warnings));
     }
 
     /** A variable may be in several patterns, as in a union, so that one of them matches whatever its kind. */
-    private Optional<Diagnostic> mismatchOf(ProviderQuery query, Var variable, Node value, UnaryOperator<Node> names) {
+    private Optional<Diagnostic> mismatchOf(List<Triple> patterns, Function<Node, String> format, Var variable, Node value, UnaryOperator<Node> names) {
         Optional<Diagnostic> mismatch = Optional.empty();
-        for (Triple pattern : query.patterns()) {
+        for (Triple pattern : patterns) {
             if (pattern.getObject().equals(variable) && pattern.getPredicate().isURI()) {
                 Key key = new Key(names.apply(pattern.getPredicate()), kindOf(value));
                 if (!otherKinds.containsKey(key) && !graph.contains(Node.ANY, key.predicate(), Node.ANY)) {
@@ -115,7 +122,7 @@ public final class PatternKinds {
                 mismatch = Optional.of(Diagnostic.doubtful(
                         variable.toString(),
                         "the value of " + variable + " is " + key.kind() + ", so it matches no fact of "
-                                + query.format(pattern.getPredicate()) + "; bind " + other.get() + " instead"));
+                                + format.apply(pattern.getPredicate()) + "; bind " + other.get() + " instead"));
             }
         }
         return mismatch;

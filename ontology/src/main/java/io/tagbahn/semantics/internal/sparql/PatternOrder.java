@@ -22,7 +22,7 @@ import org.apache.jena.sparql.util.Context;
 import org.apache.jena.vocabulary.RDF;
 
 /** Makes ARQ match the most selective triple pattern first, by weighting each with the rows that it is expected to produce. */
-final class PatternOrder extends ReorderTransformationSubstitution {
+public final class PatternOrder extends ReorderTransformationSubstitution {
 
     /** The rows of a pattern whose subject and object are known. It can only remove rows. */
     private static final double ROWS_OF_TEST = 0.5;
@@ -35,7 +35,7 @@ final class PatternOrder extends ReorderTransformationSubstitution {
 
     private final TripleCounts counts;
 
-    PatternOrder(TripleCounts counts) {
+    public PatternOrder(TripleCounts counts) {
         this.counts = counts;
     }
 
@@ -81,11 +81,11 @@ final class PatternOrder extends ReorderTransformationSubstitution {
         return !(counts instanceof AssumedCounts);
     }
 
-    Rewrite optimizer(Context context) {
+    public Rewrite optimizer(Context context) {
         return new ExactOptimizer(context, this);
     }
 
-    StageGenerator stages() {
+    public StageGenerator stages() {
         return new StageGeneratorGeneric() {
             @Override
             public QueryIterator execute(BasicPattern patterns, QueryIterator input, ExecutionContext execution) {

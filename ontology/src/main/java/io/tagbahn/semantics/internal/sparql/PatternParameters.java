@@ -30,7 +30,7 @@ final class PatternParameters {
     PatternParameters(Op rows, QueryTerms terms) {
         countRequired(rows);
         occurrences.entrySet().removeIf(variable -> !terms.occursOnly(variable.getKey(), variable.getValue()));
-        occurrences.remove(ProviderQuery.PROVIDER.getName());
+        occurrences.remove(SelectorVariables.PROVIDER.getName());
     }
 
     private void countRequired(Op rows) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.sparql;
 
+import static io.tagbahn.semantics.internal.sparql.SelectorVariables.PROVIDER;
+
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Term;
@@ -52,16 +54,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProviderQuery {
 
-    static final Var PROVIDER = Var.alloc("provider");
-
-    /**
-     * The row that places a provider.
-     *
-     * @param rank equal for providers that tie
-     * @param columns the values of {@link ProviderQuery#columns}
-     */
-    public record FirstRow(int rank, List<@Nullable Node> columns) {}
-
     private final List<String> selected;
     private final List<Var> columns;
     private final PrefixMapping prefixes;
@@ -82,14 +74,14 @@ public final class ProviderQuery {
     private final boolean mayCompare;
 
     /** The last result of {@link #among} that was not this query, with its probes. */
-    private volatile Map.@Nullable Entry<Set<Negations.Probe>, ProviderQuery> doubting;
+    private volatile Map.@Nullable Entry<Set<PatternKinds.Probe>, ProviderQuery> doubting;
 
     /** @throws InvalidArgument if the text is not a query that a selector can run */
     public ProviderQuery(String text) {
         this(text, Set.of());
     }
 
-    private ProviderQuery(String text, Set<Negations.Probe> doubted) {
+    private ProviderQuery(String text, Set<PatternKinds.Probe> doubted) {
         this.text = text;
         Query query = SelectorAlgebra.parse(text);
         require(query.isSelectType(), "must be a SELECT query, as in SELECT ?provider WHERE { ... }");
@@ -170,7 +162,7 @@ public final class ProviderQuery {
 
     /** Returns the variable that stands for {@code NOW()}, if the query has that function. */
     public Optional<String> timeVariable() {
-        return Optional.of(SelectorAlgebra.NOW.getName()).filter(terms.read::contains);
+        return Optional.of(SelectorVariables.NOW.getName()).filter(terms.read::contains);
     }
 
     /** Returns the IRIs in the patterns of the negations. */
@@ -181,7 +173,7 @@ public final class ProviderQuery {
     /** Returns the form of this query that has to run, with a budget, on a graph whose values have these kinds. */
     public ProviderQuery among(PatternKinds kinds, Binding values, Budget budget) {
         budget.run = new Doubt.Run(kinds, values, budget.mismatches, new HashMap<>());
-        Set<Negations.Probe> doubted = new HashSet<>(negations.probes);
+        Set<PatternKinds.Probe> doubted = new HashSet<>(negations.probes);
         doubted.removeIf(probe -> !kinds.meetsOtherKind(probe, values));
         if (doubted.isEmpty()) {
             return this;
@@ -311,7 +303,7 @@ public final class ProviderQuery {
     private boolean isParameter(String variable) {
         return terms.read.contains(variable)
                 && !isSetByQuery(variable)
-                && !variable.equals(SelectorAlgebra.NOW.getName());
+                && !variable.equals(SelectorVariables.NOW.getName());
     }
 
     /** Returns a variable that only expressions use, and that needs a value but is not among the bound ones. */

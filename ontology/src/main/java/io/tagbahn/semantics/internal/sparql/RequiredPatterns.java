@@ -155,12 +155,12 @@ public final class RequiredPatterns {
     public static Optional<String> queryOf(String query, Map<String, Term> values) {
         BindingBuilder iris = Binding.builder();
         values.forEach((variable, value) -> {
-            if (value instanceof Iri iri && !variable.equals(ProviderQuery.PROVIDER.getName())) {
+            if (value instanceof Iri iri && !variable.equals(SelectorVariables.PROVIDER.getName())) {
                 iris.add(Var.alloc(variable), NodeFactory.createURI(iri.value()));
             }
         });
         Op algebra = Substitute.substitute(SelectorAlgebra.of(SelectorAlgebra.parse(query)), iris.build());
-        String union = new RequiredPatterns(algebra, ProviderQuery.PROVIDER)
+        String union = new RequiredPatterns(algebra, SelectorVariables.PROVIDER)
                 .alternatives.stream()
                         .filter(patterns -> !patterns.isEmpty())
                         .limit(ALTERNATIVES_MAX)

@@ -2,7 +2,6 @@
 package io.tagbahn.semantics.internal.sparql;
 
 import io.tagbahn.model.Diagnostic;
-import io.tagbahn.semantics.internal.sparql.ProviderQuery.FirstRow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -36,7 +35,7 @@ import org.apache.jena.sparql.util.NodeCmp;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code ORDER BY} of a selector. It evaluates each sort key once for each row, and not for each comparison. Immutable. */
-final class RowOrder {
+public final class RowOrder {
 
     /** Of several rows that tie, all callers thus choose the same one for a provider. */
     private static final Comparator<Row> BY_PROVIDER =
@@ -46,10 +45,10 @@ final class RowOrder {
      * @param operands what the {@link Comparisons} read, if they have yet to be applied
      * @param columns the values of {@link ProviderQuery#columns}
      */
-    record Row(Node provider, List<@Nullable NodeValue> operands, List<@Nullable Node> columns) {}
+    public record Row(Node provider, List<@Nullable NodeValue> operands, List<@Nullable Node> columns) {}
 
     /** The rows that have the same sort keys. */
-    record Group(List<SortKey> key, List<Row> rows) {}
+    public record Group(List<SortKey> key, List<Row> rows) {}
 
     /**
      * One sort key.
@@ -64,10 +63,10 @@ final class RowOrder {
     private final Comparator<List<SortKey>> byKeys;
 
     /** The unsorted rows, with the variables that {@link #keyOf} reads. */
-    final Op rows;
+    public final Op rows;
 
     /** @param texts the sort keys as the query has them */
-    RowOrder(Op unsorted, List<SortCondition> conditions, List<String> texts) {
+    public RowOrder(Op unsorted, List<SortCondition> conditions, List<String> texts) {
         Op extended = unsorted;
         for (int i = 0; i < conditions.size(); i++) {
             Expr expression = conditions.get(i).getExpression();
@@ -82,12 +81,12 @@ final class RowOrder {
         this.byKeys = comparatorOf(conditions);
     }
 
-    int keyCount() {
+    public int keyCount() {
         return keys.size();
     }
 
     /** Returns the terms by which a row is grouped. */
-    List<@Nullable Node> keyOf(Binding row) {
+    public List<@Nullable Node> keyOf(Binding row) {
         List<@Nullable Node> terms = new ArrayList<>(keys.size());
         for (Key key : keys) {
             terms.add(row.get(key.variable));
@@ -96,7 +95,7 @@ final class RowOrder {
     }
 
     /** Returns an empty group for a result of {@link #keyOf}. */
-    Group groupOf(List<@Nullable Node> terms, Function<Node, NodeValue> parser) {
+    public Group groupOf(List<@Nullable Node> terms, Function<Node, NodeValue> parser) {
         List<SortKey> key = new ArrayList<>(terms.size());
         for (Node term : terms) {
             key.add(term == null ? keys.get(key.size()).missing : SortKey.of(parser.apply(term)));
@@ -105,7 +104,7 @@ final class RowOrder {
     }
 
     /** Returns whether any subset of the groups keeps its order, which it may not if only some of them show that a key has versions. */
-    boolean isStable(List<Group> groups) {
+    public boolean isStable(List<Group> groups) {
         return IntStream.range(0, keys.size()).allMatch(i -> {
             List<SortKey> values =
                     groups.stream().map(group -> group.key().get(i)).toList();
@@ -118,7 +117,7 @@ final class RowOrder {
     }
 
     /** Reads the keys that have versions as such. The result is ready for {@link #warnings}, and then for {@link #sort}. */
-    static List<Group> withVersions(List<Group> groups) {
+    public static List<Group> withVersions(List<Group> groups) {
         return rankingOf(groups, Group::key, group -> group.rows().stream().map(Row::provider))
                 .map(ranked -> groups.stream()
                         .map(group -> new Group(ranked.apply(group.key()), group.rows()))
@@ -127,7 +126,7 @@ final class RowOrder {
     }
 
     /** Sorts the groups by their keys, merges those that tie, and sorts the rows of each by their providers. */
-    List<Group> sort(List<Group> groups) {
+    public List<Group> sort(List<Group> groups) {
         Map<List<SortKey>, Group> sorted = new TreeMap<>(byKeys);
         for (Group group : groups) {
             sorted.merge(group.key(), group, (first, next) -> {
@@ -140,7 +139,7 @@ final class RowOrder {
     }
 
     /** Returns the warnings about the values that cannot be ranked. */
-    List<Diagnostic> warnings(List<Group> groups) {
+    public List<Diagnostic> warnings(List<Group> groups) {
         List<Diagnostic> warnings = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
             warnings.addAll(SortKeyKinds.warnings(keys.get(i).text, i, groups));
@@ -149,7 +148,7 @@ final class RowOrder {
     }
 
     /** Returns the distinct providers of some of the sorted rows, each with its first row. */
-    static Map<Node, FirstRow> ranks(List<Group> sorted, Predicate<Row> isWanted) {
+    public static Map<Node, FirstRow> ranks(List<Group> sorted, Predicate<Row> isWanted) {
         Map<Node, FirstRow> ranks = new LinkedHashMap<>();
         int rank = 0;
         for (Group group : sorted) {
@@ -191,8 +190,8 @@ final class RowOrder {
                         keyed,
                         Keyed::key,
                         each -> Stream.of(
-                                each.row.contains(ProviderQuery.PROVIDER)
-                                        ? each.row.get(ProviderQuery.PROVIDER)
+                                each.row.contains(SelectorVariables.PROVIDER)
+                                        ? each.row.get(SelectorVariables.PROVIDER)
                                         : each.row))
                 .ifPresent(ranked -> keyed.replaceAll(each -> new Keyed(ranked.apply(each.key), each.row)));
         // A heap sorts only as many rows as a LIMIT asks for.

@@ -38,10 +38,10 @@ import org.apache.jena.sparql.expr.Unstable;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out which variables the parts of one query bind and read. Confined to the query's thread. */
-final class Scopes {
+public final class Scopes {
 
     /** A set of variables. It is a bit set, because each of a query's thousands of parts may have thousands of them. */
-    record Variables(BigInteger bits) {
+    public record Variables(BigInteger bits) {
         static final Variables NONE = new Variables(BigInteger.ZERO);
 
         Variables plus(Variables others) {
@@ -64,7 +64,7 @@ final class Scopes {
             return !among(others).isEmpty();
         }
 
-        boolean isWithin(Variables others) {
+        public boolean isWithin(Variables others) {
             return minus(others).isEmpty();
         }
     }
@@ -78,7 +78,7 @@ final class Scopes {
      * @param sensitive those whose value in an input row would change the operation's meaning
      * @param isLinear whether it handles each input row by itself, with lookups in the graph
      */
-    record Scope(Variables certain, Variables possible, Variables mentioned, Variables sensitive, boolean isLinear) {
+    public record Scope(Variables certain, Variables possible, Variables mentioned, Variables sensitive, boolean isLinear) {
 
         /** Returns whether running the operation on rows with these variables is the same as joining it with them. */
         boolean accepts(Variables input) {
@@ -104,7 +104,7 @@ final class Scopes {
     private final IdentityHashMap<Op, Scope> scopes = new IdentityHashMap<>();
 
     /** Returns the set of one variable, or the empty set for a constant. */
-    Variables of(Node term) {
+    public Variables of(Node term) {
         return term.isVariable()
                 ? variables.computeIfAbsent(term, first -> new Variables(BigInteger.ONE.shiftLeft(variables.size())))
                 : Variables.NONE;
@@ -137,7 +137,7 @@ final class Scopes {
         return all;
     }
 
-    Scope of(Op operation) {
+    public Scope of(Op operation) {
         Scope scope = scopes.get(operation);
         if (scope == null) {
             scope = analyze(operation);

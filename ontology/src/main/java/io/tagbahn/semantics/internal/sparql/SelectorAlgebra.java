@@ -19,7 +19,6 @@ import org.apache.jena.sparql.algebra.op.OpPath;
 import org.apache.jena.sparql.algebra.op.OpSequence;
 import org.apache.jena.sparql.core.PathBlock;
 import org.apache.jena.sparql.core.TriplePath;
-import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.expr.E_Datatype;
 import org.apache.jena.sparql.expr.E_Equals;
 import org.apache.jena.sparql.expr.E_Function;
@@ -47,9 +46,6 @@ import org.apache.jena.vocabulary.RDF;
 
 /** Compiles the query of a selector. {@code NOW()} becomes a variable, and {@code list:member} becomes a path. */
 final class SelectorAlgebra {
-
-    /** No query can spell this name. */
-    static final Var NOW = Var.alloc("NOW()");
 
     private static final String LIST = "http://jena.apache.org/ARQ/list#";
     private static final String FORMER_LIST = "http://jena.hpl.hp.com/ARQ/list#";
@@ -114,7 +110,7 @@ final class SelectorAlgebra {
 
         @Override
         public Expr transform(ExprFunction0 function) {
-            return function instanceof E_Now ? new ExprVar(NOW) : function;
+            return function instanceof E_Now ? new ExprVar(SelectorVariables.NOW) : function;
         }
 
         @Override

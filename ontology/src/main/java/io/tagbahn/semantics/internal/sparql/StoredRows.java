@@ -3,7 +3,6 @@ package io.tagbahn.semantics.internal.sparql;
 
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.semantics.internal.sparql.Comparisons.MismatchedRow;
-import io.tagbahn.semantics.internal.sparql.ProviderQuery.FirstRow;
 import io.tagbahn.semantics.internal.sparql.RowOrder.Group;
 import io.tagbahn.semantics.internal.sparql.RowOrder.Row;
 import java.util.ArrayList;

@@ -20,7 +20,7 @@ import org.apache.jena.vocabulary.XSD;
  * Makes expressions treat a literal such as {@code "de"^^xsd:language} as a string, as patterns do. ARQ knows no value for most
  * types that are derived from {@code xsd:string}, so a filter would drop such a literal.
  */
-class StringValues extends ExprTransformCopy {
+public class StringValues extends ExprTransformCopy {
 
     private static final Set<String> DERIVED_TYPES = Stream.of(
                     "token", "language", "NMTOKEN", "Name", "NCName", "ID", "IDREF", "ENTITY")
@@ -28,7 +28,7 @@ class StringValues extends ExprTransformCopy {
             .collect(Collectors.toUnmodifiableSet());
 
     /** Returns the value of a term. Use it instead of {@link NodeValue#makeNode(Node)}. */
-    static NodeValue parse(Node term) {
+    public static NodeValue parse(Node term) {
         return corrected(NodeValue.makeNode(term));
     }
 

@@ -28,14 +28,14 @@ import org.apache.jena.sparql.util.ExprUtils;
  * <p>A watched condition lets a row pass if it has a mismatch, and the {@link Verdict} at the filter's written place decides. So
  * only the rows that meet all other conditions and patterns get a diagnostic, however early the optimizer tests the condition.
  */
-final class Watched extends ExprFunction1 {
+public final class Watched extends ExprFunction1 {
 
     private static final int TEXT_CHARS_MAX = 100;
 
     /**
      * A watched expression of a query. It keeps its identity when the expression is copied.
      */
-    static final class Site {
+    public static final class Site {
         /** The expression as the query has it, so without any bound value. */
         final String text;
 
@@ -47,12 +47,12 @@ final class Watched extends ExprFunction1 {
         }
     }
 
-    final Site site;
+    public final Site site;
 
     /** Whether comparisons within other functions are watched too. */
     final boolean isDeep;
 
-    Watched(Expr expression, Site site, boolean isDeep) {
+    public Watched(Expr expression, Site site, boolean isDeep) {
         super(expression, "watched");
         this.site = site;
         this.isDeep = isDeep;
@@ -69,13 +69,13 @@ final class Watched extends ExprFunction1 {
     }
 
     /** The last condition of a filter, which rejects the rows that its watched conditions have let pass. */
-    static final class Verdict extends ExprFunction0 {
-        final List<Site> sites;
+    public static final class Verdict extends ExprFunction0 {
+        public final List<Site> sites;
 
         /** Whether the filter is the outer one, whose rows have the operands of the {@link Comparisons}. */
         final boolean isOuter;
 
-        Verdict(List<Site> sites, boolean isOuter) {
+        public Verdict(List<Site> sites, boolean isOuter) {
             super("verdict");
             this.sites = sites;
             this.isOuter = isOuter;
@@ -93,11 +93,11 @@ final class Watched extends ExprFunction1 {
     }
 
     /** Marks each condition and assignment that has a comparison. */
-    static Op all(Op rows, SerializationContext names) {
+    public static Op all(Op rows, SerializationContext names) {
         return Transformer.transform(new Marker(names), rows);
     }
 
-    static boolean hasExists(Expr expression) {
+    public static boolean hasExists(Expr expression) {
         return contains(expression, ExprFunctionOp.class::isInstance);
     }
 
@@ -108,10 +108,10 @@ final class Watched extends ExprFunction1 {
     }
 
     /** Returns an expression as the query has it, for a diagnostic. */
-    static String format(Expr expression, SerializationContext names) {
+    public static String format(Expr expression, SerializationContext names) {
         String text = ExprUtils.fmtSPARQL(new ExprList(expression), names)
                 .strip()
-                .replace(SelectorAlgebra.NOW.toString(), "NOW()")
+                .replace(SelectorVariables.NOW.toString(), "NOW()")
                 .replaceAll("\\?\\.\\d+", "(aggregate)");
         text = text.startsWith("( ") ? text.substring(2, text.length() - 2) : text;
         return text.length() <= TEXT_CHARS_MAX ? text : text.substring(0, TEXT_CHARS_MAX) + "...";

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.syntax;
 
-import io.tagbahn.semantics.internal.description.Facts;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -13,6 +12,7 @@ import org.apache.jena.graph.impl.GraphBase;
 import org.apache.jena.util.iterator.ExtendedIterator;
 import org.apache.jena.util.iterator.NullIterator;
 import org.apache.jena.util.iterator.WrappedIterator;
+import org.apache.jena.vocabulary.RDF;
 
 /**
  * Collects the triples of a document as numbered terms, and sorts them into a read-only graph in linear time.
@@ -83,7 +83,7 @@ public final class TripleTable {
 
     private static long literalBytes(Node literal) {
         // The value of an XML literal is a tree.
-        boolean isTree = literal.getLiteralDatatypeURI().equals(Facts.RDF + "XMLLiteral");
+        boolean isTree = literal.getLiteralDatatypeURI().equals(RDF.uri + "XMLLiteral");
         return LITERAL_BYTES
                 + literal.getLiteralLanguage().length()
                 + (isTree ? 2_000 + 30L * text(literal).length() : 0);

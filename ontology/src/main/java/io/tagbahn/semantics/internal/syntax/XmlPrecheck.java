@@ -2,7 +2,6 @@
 package io.tagbahn.semantics.internal.syntax;
 
 import io.tagbahn.model.Iri;
-import io.tagbahn.semantics.internal.description.Facts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
@@ -22,6 +21,7 @@ import javax.xml.parsers.ParserConfigurationException;
 import javax.xml.parsers.SAXParser;
 import javax.xml.parsers.SAXParserFactory;
 import org.apache.jena.irix.IRIException;
+import org.apache.jena.vocabulary.RDF;
 import org.jspecify.annotations.Nullable;
 import org.xml.sax.Attributes;
 import org.xml.sax.InputSource;
@@ -369,7 +369,7 @@ public final class XmlPrecheck {
         private void resolveDatatype(Attributes attributes) {
             String base = attributes.getValue("xml:base");
             bases.push(base == null ? bases.element() : resolved(base));
-            String datatype = attributes.getValue(Facts.RDF, "datatype");
+            String datatype = attributes.getValue(RDF.uri, "datatype");
             if (datatype != null && datatype.indexOf(':') < 0) {
                 datatypes.computeIfAbsent(datatype, fresh -> new ArrayDeque<>()).add(resolved(datatype));
             }

@@ -15,6 +15,7 @@ import io.tagbahn.model.Origin.Family;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.semantics.internal.StatedFact;
 import io.tagbahn.semantics.internal.PatternTerms;
 import io.tagbahn.semantics.internal.SelectionReport;
 import io.tagbahn.semantics.internal.StatedFacts;
@@ -119,7 +120,7 @@ public final class Withdrawal {
     /** The terms of the callers that may select other hosts by facts that the change takes away. */
     private Set<String> factTerms = Set.of();
 
-    private final List<StatedFacts.Fact> ontologyFacts = new ArrayList<>();
+    private final List<StatedFact> ontologyFacts = new ArrayList<>();
 
     public Withdrawal(
             CallerRecord record,
@@ -196,7 +197,7 @@ public final class Withdrawal {
     }
 
     /** The facts of the ontologies may link a provider to those of a host, or replace them. */
-    public void addOntologyFacts(List<StatedFacts.Fact> facts) {
+    public void addOntologyFacts(List<StatedFact> facts) {
         ontologyFacts.addAll(facts);
     }
 

@@ -2,6 +2,7 @@
 package io.tagbahn.server.callers.report;
 
 import io.tagbahn.model.Namespace;
+import io.tagbahn.semantics.internal.StatedFact;
 import io.tagbahn.semantics.internal.SelectionReport;
 import io.tagbahn.semantics.internal.StatedFacts;
 import io.tagbahn.semantics.internal.TermClosure;
@@ -23,7 +24,7 @@ final class WithdrawnFacts {
             Namespace namespace,
             TermClosure closure,
             Set<String> terms,
-            List<StatedFacts.Fact> ofOntologies,
+            List<StatedFact> ofOntologies,
             Runnable checkDeadline) {
         this.namespace = namespace;
         this.before = new StatedFacts(closure, terms, checkDeadline);

@@ -163,7 +163,7 @@ public final class ShapeGate implements AutoCloseable {
 
         /** A replica finds the verdict on its description, and never waits for the thread. */
         private CompletionStage<Verdict> judge(Collection<Tag> tags) {
-            Key key = new Key(shapes.closure().version(), ShapeCheck.fingerprint(tags));
+            Key key = new Key(shapes.version(), ShapeCheck.fingerprint(tags));
             Verdict known = verdicts.get(key);
             if (known != null) {
                 return CompletableFuture.completedFuture(known);
