@@ -199,6 +199,23 @@ final class DependencyDirectionRules {
                     Set.of("cache", "leases"),
                     Set.of("transport", "config")));
 
+    @ArchTest
+    static final ArchRule semanticsEngineDependsDownwards = downwards(
+            "io.tagbahn.semantics.internal",
+            List.of(
+                    Set.of("matching", "impact"),
+                    Set.of("reasoning", "parsing"),
+                    Set.of("selection"),
+                    Set.of("closure"),
+                    Set.of("query", "shapes"),
+                    Set.of("sparql"),
+                    Set.of("axioms"),
+                    Set.of("view", "rules"),
+                    Set.of("local"),
+                    Set.of("description"),
+                    Set.of("syntax"),
+                    Set.of("limits")));
+
     // Settings, results and listeners are public API and cannot leave their package, so the engine uses them there.
     @ArchTest
     static final ArchRule clientEngineDoesNotKnowTheClassesThatWrapIt = noClasses()

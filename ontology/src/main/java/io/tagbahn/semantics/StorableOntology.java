@@ -2,7 +2,7 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.annotation.Internal;
-import io.tagbahn.semantics.internal.SourceNotes;
+import io.tagbahn.semantics.internal.parsing.SourceNotes;
 
 /** An ontology, with a document for it that nodes and clients of every release can parse. */
 public final class StorableOntology {

@@ -23,7 +23,7 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.internal.Jena;
+import io.tagbahn.semantics.internal.limits.Jena;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

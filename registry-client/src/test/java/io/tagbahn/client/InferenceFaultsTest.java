@@ -15,7 +15,7 @@ import io.tagbahn.model.Unreachable;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.RdfFormat;
-import io.tagbahn.semantics.internal.OntologyParser;
+import io.tagbahn.semantics.internal.parsing.OntologyParser;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.TestNodes;
 import java.io.IOException;

@@ -22,7 +22,7 @@ import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.Reasoning;
-import io.tagbahn.semantics.internal.OntologyParser;
+import io.tagbahn.semantics.internal.parsing.OntologyParser;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.TestNodes;
 import java.nio.charset.StandardCharsets;

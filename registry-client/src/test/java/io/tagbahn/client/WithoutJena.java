@@ -12,7 +12,7 @@ import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SourceFormat;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.internal.OntologyParser;
+import io.tagbahn.semantics.internal.parsing.OntologyParser;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.Reasoning;
-import io.tagbahn.semantics.internal.OntologyParser;
+import io.tagbahn.semantics.internal.parsing.OntologyParser;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -14,7 +14,7 @@ import io.tagbahn.model.ConceptPage;
 import io.tagbahn.model.ConceptQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
-import io.tagbahn.semantics.internal.Concepts;
+import io.tagbahn.semantics.internal.closure.Concepts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

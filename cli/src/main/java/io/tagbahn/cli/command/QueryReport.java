@@ -12,7 +12,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.TermMatch;
-import io.tagbahn.semantics.internal.Reasons;
+import io.tagbahn.semantics.internal.matching.Reasons;
 import java.util.Locale;
 import java.util.OptionalDouble;
 

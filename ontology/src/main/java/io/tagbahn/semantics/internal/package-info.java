@@ -2,31 +2,27 @@
 /**
  * The engine behind {@code io.tagbahn.semantics}. It is not part of the API.
  *
- * <p>The package has four parts. Read the classes of each in this order:
+ * <p>Each subpackage has one job, and names the classes to read first. A package uses only those that are listed after
+ * it:
  *
- * <ul>
- *   <li><b>Parsing.</b> {@code OntologyReader} reads a user's file, and {@code Taxonomy} compiles it to Turtle if it is
- *       YAML. {@code OntologyParser} parses a document that a registry has stored. Both ways lead through
- *       {@code RdfDocument}, which runs Jena's parsers, to an {@code Ontology}.
- *   <li><b>The closure.</b> {@code TermClosure} knows which terms are narrower than which. {@code AxiomReader} selects its
- *       axioms, {@code Edges} turns them into graphs, and {@code Hierarchy} searches those graphs. {@code Concepts}
- *       resolves short names and prefixes.
- *   <li><b>Matching.</b> {@code TagIndex} answers a {@code MatchQuery}. {@code IndexSearch} runs the query on each
- *       {@code Segment} of the index, {@code Score} ranks the matches, and {@code Explanation} lists their axioms.
- *   <li><b>Jena's reasoners.</b> {@code ReasonerSetup} holds the reasoner or rules of a client. {@code ReasonerInput}
- *       builds the graph that they read, {@code BoundedInfGraph} runs them within limits, and {@code DerivedAxioms}
- *       turns their conclusions into axioms for a closure. {@code TagReasoner} adds the registered tags as facts.
- *       {@code IncrementalReasoner} follows their changes, and {@code LocalConclusions} replaces single descriptions.
- * </ul>
- *
- * <p>{@code Description} turns a provider's RDF document into tags, with the package {@code description}. The package {@code
- * rules} analyses rules. Neither depends on this package.
+ * <ol>
+ *   <li>{@code matching} finds the tags that match a query. {@code impact} finds what a change would do to the callers'
+ *       selections.
+ *   <li>{@code reasoning} runs Jena's reasoners. {@code parsing} reads documents.
+ *   <li>{@code selection} runs a selector over the reasoner's graph.
+ *   <li>{@code closure} knows which terms are narrower than which.
+ *   <li>{@code query} compiles the query of a selector. {@code shapes} checks descriptions against SHACL shapes.
+ *   <li>{@code sparql} runs any query within limits.
+ *   <li>{@code axioms} reads what an ontology states.
+ *   <li>{@code view} gives each host its own part of a graph. {@code rules} analyses rules.
+ *   <li>{@code local} has the data structures for incremental changes.
+ *   <li>{@code description} turns a provider's RDF document into tags.
+ *   <li>{@code syntax} checks and repairs RDF's syntaxes.
+ *   <li>{@code limits} accounts for memory, time and stack.
+ * </ol>
  *
  * <p>On a first reading, skip the package {@code syntax} and the classes whose names end in {@code Cost} or
  * {@code Lint}. They deal with malformed, oversized or mistaken documents.
- *
- * <p>Matching reads only the closure and the index, and never calls Jena. Tests compare tags, degrees, distances and
- * explanations with a slow oracle that evaluates property paths over the raw graph.
  */
 @NullMarked
 package io.tagbahn.semantics.internal;

@@ -2,7 +2,7 @@
 package io.tagbahn.server.access;
 
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import java.util.function.Supplier;
 
 /**

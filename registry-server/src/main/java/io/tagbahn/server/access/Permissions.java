@@ -13,7 +13,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.semantics.internal.description.DescriptionText;
 import java.util.Comparator;
 import java.util.HashSet;

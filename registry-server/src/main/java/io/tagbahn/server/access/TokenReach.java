@@ -9,7 +9,7 @@ import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TokenLimits;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.semantics.internal.description.OwnedIri;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@
 package io.tagbahn.server.cache;
 
 import io.tagbahn.model.Namespace;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.server.cluster.read.HotKeys;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.store.InstanceView;

@@ -3,7 +3,7 @@ package io.tagbahn.server.cache;
 
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.server.cache.CachedResults.Entry;
 import io.tagbahn.server.cache.CachedResults.Part;
 import io.tagbahn.server.cluster.Cluster;

@@ -6,7 +6,7 @@ import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

@@ -6,7 +6,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Origin.Family;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Where;
-import io.tagbahn.semantics.internal.SelectionReport;
+import io.tagbahn.semantics.internal.selection.SelectionReport;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.tagbahn.server.callers;
 
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.TagPattern;
-import io.tagbahn.semantics.internal.SelectionReport;
+import io.tagbahn.semantics.internal.selection.SelectionReport;
 import io.tagbahn.server.inference.MeaningSince;
 import java.util.Collection;
 import java.util.List;

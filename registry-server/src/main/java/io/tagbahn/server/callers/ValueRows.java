@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.callers;
 
-import static io.tagbahn.semantics.internal.SelectionReport.Question.OTHER_VALUES;
+import static io.tagbahn.semantics.internal.selection.SelectionReport.Question.OTHER_VALUES;
 
 import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.internal.SelectionReport;
 import io.tagbahn.semantics.internal.description.JudgedDescriptions;
 import io.tagbahn.semantics.internal.description.OwnedIri;
+import io.tagbahn.semantics.internal.selection.SelectionReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

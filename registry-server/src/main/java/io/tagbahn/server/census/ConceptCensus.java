@@ -10,7 +10,7 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Statement;
-import io.tagbahn.semantics.internal.Concepts;
+import io.tagbahn.semantics.internal.closure.Concepts;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.ServiceCensus;
 import io.tagbahn.server.protocol.GroupCount;

@@ -7,7 +7,7 @@ import io.tagbahn.model.Scope;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.Where;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.QueryText;

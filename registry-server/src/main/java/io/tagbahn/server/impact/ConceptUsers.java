@@ -5,7 +5,7 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.TokenInfo;
 import io.tagbahn.model.TokenRule;
-import io.tagbahn.semantics.internal.Concepts;
+import io.tagbahn.semantics.internal.closure.Concepts;
 import io.tagbahn.server.watch.OpenWatch;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,11 +3,11 @@ package io.tagbahn.server.impact;
 
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Where;
-import io.tagbahn.semantics.internal.DefinitionChange;
-import io.tagbahn.semantics.internal.DefinitionChange.Side;
-import io.tagbahn.semantics.internal.StatedFact;
-import io.tagbahn.semantics.internal.SelectionReport;
-import io.tagbahn.semantics.internal.StatedFacts;
+import io.tagbahn.semantics.internal.description.StatedFact;
+import io.tagbahn.semantics.internal.impact.DefinitionChange;
+import io.tagbahn.semantics.internal.impact.DefinitionChange.Side;
+import io.tagbahn.semantics.internal.impact.StatedFacts;
+import io.tagbahn.semantics.internal.selection.SelectionReport;
 import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.callers.Replay.Group;
 import java.util.HashMap;

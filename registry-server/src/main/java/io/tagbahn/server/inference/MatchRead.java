@@ -4,7 +4,7 @@ package io.tagbahn.server.inference;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.server.cache.CacheableRead;
 import io.tagbahn.server.cache.Topics;
 import io.tagbahn.server.cluster.view.ClusterView;

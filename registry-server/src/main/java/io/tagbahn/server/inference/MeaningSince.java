@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.inference;
 
-import io.tagbahn.semantics.internal.ConceptHistory.LastMeaning;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.ConceptHistory.LastMeaning;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import java.util.List;
 import java.util.Optional;
 

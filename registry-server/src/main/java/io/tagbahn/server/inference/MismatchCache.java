@@ -2,7 +2,7 @@
 package io.tagbahn.server.inference;
 
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.server.protocol.RetaggedInstances.Drop;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,8 @@ package io.tagbahn.server.inference;
 
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.internal.TagIndex;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
+import io.tagbahn.semantics.internal.matching.TagIndex;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
 import java.util.List;

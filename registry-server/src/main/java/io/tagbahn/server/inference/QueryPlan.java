@@ -4,7 +4,7 @@ package io.tagbahn.server.inference;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

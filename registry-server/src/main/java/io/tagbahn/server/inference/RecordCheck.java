@@ -5,7 +5,7 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.StoreKeys;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.read.RecordBatch;

@@ -6,7 +6,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
-import io.tagbahn.semantics.internal.MemoryBudget;
+import io.tagbahn.semantics.internal.limits.MemoryBudget;
 import java.util.Optional;
 import java.util.function.Function;
 

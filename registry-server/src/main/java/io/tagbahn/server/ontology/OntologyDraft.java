@@ -3,7 +3,7 @@ package io.tagbahn.server.ontology;
 
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.RdfFormat;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 
 /** A parsed ontology document that is not active yet, with the closure that activating it would produce. */
 public final class OntologyDraft {

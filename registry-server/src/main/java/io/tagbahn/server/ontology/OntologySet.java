@@ -4,7 +4,7 @@ package io.tagbahn.server.ontology;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.Ontology;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.text.Sha256;
 import java.util.ArrayList;

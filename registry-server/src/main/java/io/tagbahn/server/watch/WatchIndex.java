@@ -3,8 +3,8 @@ package io.tagbahn.server.watch;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.internal.TagIndex;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
+import io.tagbahn.semantics.internal.matching.TagIndex;
 import io.tagbahn.server.cache.Topics;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -4,7 +4,7 @@ package io.tagbahn.server.inference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.InstanceQuery;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import org.junit.jupiter.api.Test;
 
 final class MismatchCacheTest {

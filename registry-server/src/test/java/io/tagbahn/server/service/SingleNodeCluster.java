@@ -5,7 +5,7 @@ import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.MemberState;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.server.cache.ReadCache;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.changes.Retention;

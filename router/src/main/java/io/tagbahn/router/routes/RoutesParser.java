@@ -12,7 +12,7 @@ import io.tagbahn.router.RateLimit;
 import io.tagbahn.router.RateLimiter;
 import io.tagbahn.router.Targets;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.internal.Jena;
+import io.tagbahn.semantics.internal.limits.Jena;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
 import io.tagbahn.text.yaml.YamlFormat;

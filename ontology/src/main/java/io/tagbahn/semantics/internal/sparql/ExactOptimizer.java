@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.sparql;
 
+import io.tagbahn.semantics.internal.axioms.ComparableValues;
 import io.tagbahn.semantics.internal.sparql.Scopes.Scope;
 import io.tagbahn.semantics.internal.sparql.Scopes.Variables;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@
 package io.tagbahn.semantics.internal.sparql;
 
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.semantics.internal.axioms.ComparableValues;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.jena.graph.Node;

@@ -42,8 +42,8 @@ public final class RowOrder {
             Comparator.<Row, String>comparing(row -> row.provider().toString()).thenComparing(RowOrder::compareColumns);
 
     /**
-     * @param operands what the {@link Comparisons} read, if they have yet to be applied
-     * @param columns the values of {@link ProviderQuery#columns}
+     * @param operands what the {@code Comparisons} read, if they have yet to be applied
+     * @param columns the values of {@code ProviderQuery.columns}
      */
     public record Row(Node provider, List<@Nullable NodeValue> operands, List<@Nullable Node> columns) {}
 

@@ -72,7 +72,7 @@ public final class Watched extends ExprFunction1 {
     public static final class Verdict extends ExprFunction0 {
         public final List<Site> sites;
 
-        /** Whether the filter is the outer one, whose rows have the operands of the {@link Comparisons}. */
+        /** Whether the filter is the outer one, whose rows have the operands of the {@code Comparisons}. */
         final boolean isOuter;
 
         public Verdict(List<Site> sites, boolean isOuter) {

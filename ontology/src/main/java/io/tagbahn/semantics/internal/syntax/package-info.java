@@ -11,7 +11,7 @@
  * </ul>
  *
  * <p>{@code ParseMeter} limits the memory and the work of all steps. {@code Conversion} and {@code RdfDocument} run them
- * from the parent package, which has the public types for formats and limits. This package does not depend on it.
+ * from the package {@code parsing}.
  */
 @NullMarked
 package io.tagbahn.semantics.internal.syntax;

@@ -3,7 +3,7 @@ package io.tagbahn.semantics.internal.syntax;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.semantics.internal.Jena;
+import io.tagbahn.semantics.internal.limits.Jena;
 import java.util.List;
 import java.util.Random;
 import org.apache.jena.datatypes.xsd.XSDDatatype;

@@ -3,7 +3,7 @@ package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.internal.FactGraph;
+import io.tagbahn.semantics.internal.selection.FactGraph;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 

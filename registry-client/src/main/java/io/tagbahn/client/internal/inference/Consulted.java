@@ -3,10 +3,10 @@ package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.model.Match;
 import io.tagbahn.semantics.HostQuery;
-import io.tagbahn.semantics.internal.HostGroup;
-import io.tagbahn.semantics.internal.Providers;
-import io.tagbahn.semantics.internal.SelectionReport;
 import io.tagbahn.semantics.internal.local.PersistentMap;
+import io.tagbahn.semantics.internal.selection.HostGroup;
+import io.tagbahn.semantics.internal.selection.Providers;
+import io.tagbahn.semantics.internal.selection.SelectionReport;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.tagbahn.client.internal.inference;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.internal.transport.PollingContext;
-import io.tagbahn.semantics.internal.TagReasoner;
+import io.tagbahn.semantics.internal.reasoning.TagReasoner;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

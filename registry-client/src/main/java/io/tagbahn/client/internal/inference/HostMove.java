@@ -8,7 +8,7 @@ import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.internal.TagIndex;
+import io.tagbahn.semantics.internal.matching.TagIndex;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -12,7 +12,7 @@ import io.tagbahn.model.Match;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.internal.Providers;
+import io.tagbahn.semantics.internal.selection.Providers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

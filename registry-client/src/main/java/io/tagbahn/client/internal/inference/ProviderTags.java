@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.semantics.internal.MatchResult;
-import io.tagbahn.semantics.internal.TagIndex;
 import io.tagbahn.semantics.internal.local.PersistentMap;
+import io.tagbahn.semantics.internal.matching.MatchResult;
+import io.tagbahn.semantics.internal.matching.TagIndex;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

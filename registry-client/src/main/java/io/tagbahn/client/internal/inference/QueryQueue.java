@@ -5,7 +5,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.Unreachable;
-import io.tagbahn.semantics.internal.FactGraph;
+import io.tagbahn.semantics.internal.selection.FactGraph;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -10,7 +10,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.semantics.HostQuery;
-import io.tagbahn.semantics.internal.Providers;
+import io.tagbahn.semantics.internal.selection.Providers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -10,7 +10,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPeers;
-import io.tagbahn.semantics.internal.TagReasoner;
+import io.tagbahn.semantics.internal.reasoning.TagReasoner;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

@@ -4,7 +4,7 @@ package io.tagbahn.client.internal.runtime;
 import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.concurrent.Scheduler;
-import io.tagbahn.semantics.internal.CpuClock;
+import io.tagbahn.semantics.internal.limits.CpuClock;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;

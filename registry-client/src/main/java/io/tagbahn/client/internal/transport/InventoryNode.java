@@ -16,7 +16,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
 import io.tagbahn.semantics.Lookup;
-import io.tagbahn.semantics.internal.SelectionReport;
+import io.tagbahn.semantics.internal.selection.SelectionReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

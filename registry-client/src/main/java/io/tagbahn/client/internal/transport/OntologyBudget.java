@@ -5,7 +5,7 @@ import static io.tagbahn.client.internal.transport.FreeHeap.HEAP_BYTES;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.OntologyInfo;
-import io.tagbahn.semantics.internal.MemoryBudget;
+import io.tagbahn.semantics.internal.limits.MemoryBudget;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;

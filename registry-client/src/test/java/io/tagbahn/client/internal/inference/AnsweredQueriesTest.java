@@ -9,7 +9,7 @@ import io.tagbahn.client.TestShop;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.internal.FactGraph;
+import io.tagbahn.semantics.internal.selection.FactGraph;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

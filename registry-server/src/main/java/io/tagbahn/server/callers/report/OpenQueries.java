@@ -3,7 +3,7 @@ package io.tagbahn.server.callers.report;
 
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;

@@ -5,7 +5,7 @@ import static io.tagbahn.server.callers.ValueRows.questionOf;
 
 import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.internal.SelectionReport.Question;
+import io.tagbahn.semantics.internal.selection.SelectionReport.Question;
 import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.ValueRows;

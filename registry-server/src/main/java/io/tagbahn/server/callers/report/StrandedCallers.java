@@ -3,8 +3,8 @@ package io.tagbahn.server.callers.report;
 
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.semantics.internal.SelectionReport;
-import io.tagbahn.semantics.internal.SelectionReport.Question;
+import io.tagbahn.semantics.internal.selection.SelectionReport;
+import io.tagbahn.semantics.internal.selection.SelectionReport.Question;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
 import java.util.Comparator;

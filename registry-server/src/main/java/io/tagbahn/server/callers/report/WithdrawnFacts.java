@@ -2,10 +2,10 @@
 package io.tagbahn.server.callers.report;
 
 import io.tagbahn.model.Namespace;
-import io.tagbahn.semantics.internal.StatedFact;
-import io.tagbahn.semantics.internal.SelectionReport;
-import io.tagbahn.semantics.internal.StatedFacts;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
+import io.tagbahn.semantics.internal.description.StatedFact;
+import io.tagbahn.semantics.internal.impact.StatedFacts;
+import io.tagbahn.semantics.internal.selection.SelectionReport;
 import io.tagbahn.server.callers.Replay.Group;
 import io.tagbahn.server.listing.RegistrationView;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.tagbahn.server.edge.sparql;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.semantics.internal.sparql.Budget;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -7,7 +7,7 @@ import io.tagbahn.model.Selector;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.Lookup;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.inference.QueryPlan;
 import io.tagbahn.server.inference.ResolvedTerm;

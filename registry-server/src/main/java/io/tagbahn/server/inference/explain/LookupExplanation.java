@@ -8,7 +8,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.semantics.Lookup;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.inference.Hit;
 import io.tagbahn.server.inference.InferenceEngine;

@@ -3,7 +3,7 @@ package io.tagbahn.server.node.disk;
 
 import com.github.benmanes.caffeine.cache.Interner;
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.semantics.internal.MemoryBudget;
+import io.tagbahn.semantics.internal.limits.MemoryBudget;
 import io.tagbahn.server.edge.peer.WirePersistent;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.store.StoredBytes;

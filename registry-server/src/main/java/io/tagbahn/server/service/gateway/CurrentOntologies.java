@@ -4,7 +4,7 @@ package io.tagbahn.server.service.gateway;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Scope;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.tagbahn.server.service.gateway;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;

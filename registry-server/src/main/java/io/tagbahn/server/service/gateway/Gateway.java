@@ -7,7 +7,7 @@ import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
-import io.tagbahn.semantics.internal.SelectionReport;
+import io.tagbahn.semantics.internal.selection.SelectionReport;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.RecordedQuery;

@@ -2,7 +2,7 @@
 package io.tagbahn.server.service.gateway;
 
 import io.tagbahn.model.DegradedReason;
-import io.tagbahn.semantics.internal.TermsInUse;
+import io.tagbahn.semantics.internal.closure.TermsInUse;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.replica.PeerLookup;

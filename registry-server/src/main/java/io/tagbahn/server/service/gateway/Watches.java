@@ -12,7 +12,7 @@ import io.tagbahn.model.Selector;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.RecordedQuery;

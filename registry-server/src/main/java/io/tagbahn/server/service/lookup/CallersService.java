@@ -6,7 +6,7 @@ import io.tagbahn.model.CallerList;
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.internal.SelectionReport;
+import io.tagbahn.semantics.internal.selection.SelectionReport;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.limits.ServiceLimits;
 import io.tagbahn.server.service.gateway.RequestGuard;

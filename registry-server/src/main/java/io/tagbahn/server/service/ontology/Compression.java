@@ -2,8 +2,8 @@
 package io.tagbahn.server.service.ontology;
 
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.semantics.internal.Gzip;
-import io.tagbahn.semantics.internal.MemoryBudget;
+import io.tagbahn.semantics.internal.limits.Gzip;
+import io.tagbahn.semantics.internal.limits.MemoryBudget;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -10,7 +10,7 @@ import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.OntologyReceipt;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.semantics.Ontology;
-import io.tagbahn.semantics.internal.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.semantics.internal.syntax.TurtlePrecheck;
 import io.tagbahn.server.impact.Assessment;
 import io.tagbahn.server.ontology.OntologyDraft;

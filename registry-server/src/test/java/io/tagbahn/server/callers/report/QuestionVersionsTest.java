@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Origin;
-import io.tagbahn.semantics.internal.SelectionReport;
 import io.tagbahn.semantics.internal.description.JudgedDescriptions;
+import io.tagbahn.semantics.internal.selection.SelectionReport;
 import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.LookupOutcome;
 import io.tagbahn.server.callers.RecordedLookup;

@@ -9,7 +9,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.semantics.internal.MemoryBudget;
+import io.tagbahn.semantics.internal.limits.MemoryBudget;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.store.PersistentRegistrations;
 import java.io.IOException;

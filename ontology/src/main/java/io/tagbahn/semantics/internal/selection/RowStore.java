@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.internal.selection;
+
+import io.tagbahn.model.Term;
+import io.tagbahn.semantics.ReasoningLimits;
+import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.semantics.internal.limits.MemoryBudget;
+import io.tagbahn.semantics.internal.query.StoredRows;
+import java.lang.ref.SoftReference;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the {@link StoredRows} of the queries over one graph, and decides when a query is worth storing. Thread-safe.
+ *
+ * <p>A query may cost far more without its values, and the graph may be replaced at any time. An attempt to store a query may
+ * therefore take only as many steps as its runs have taken so far, and each attempt waits for four times as many runs as the last.
+ */
+final class RowStore {
+
+    /** The least recently used queries are forgotten beyond this number. */
+    private static final int QUERIES_MAX = 1_000;
+
+    private static final int RUNS_FACTOR = 4;
+
+    /** Starting a query costs as much as filtering this many rows. Each of its steps costs more than one row. */
+    private static final long ROWS_PER_START = 2_000;
+
+    /** The rows take at most this part of the memory that a reasoner may use. */
+    private static final int MEMORY_DIVISOR = 8;
+
+    /** A query, with the values on which its stored rows depend, and the variables by which they are indexed. */
+    private record Key(String text, Map<String, Term> fixed, List<String> indexed) {}
+
+    /** The limits of one attempt to store a query. */
+    record Allowance(long steps, long rows, long bytes) {}
+
+    /** What is known of one query. */
+    static final class Entry {
+        final List<String> indexed;
+
+        private boolean isDue;
+        private long runs;
+        private long steps;
+        private long runsOfNextAttempt = RUNS_FACTOR;
+
+        // These are values of RowStore.uses.
+        private long lastUse;
+        private long lastAttempt;
+
+        /** Each graph has its own limit, and a process may have many graphs, so the collector may take the rows back. */
+        private volatile SoftReference<@Nullable StoredRows> rows = new SoftReference<>(null);
+
+        /** The checks of the query's terms, if its varying values added none. */
+        volatile TermChecks.@Nullable Findings findings;
+
+        private Entry(List<String> indexed, long use) {
+            this.indexed = indexed;
+            this.lastAttempt = use;
+        }
+
+        Optional<StoredRows> rows() {
+            return Optional.ofNullable(rows.get());
+        }
+
+        private long bytes() {
+            return rows().map(StoredRows::bytes).orElse(0L);
+        }
+    }
+
+    private final long graphBytes;
+    private final long limitBytes;
+
+    // This object's lock guards these, and the counts of each entry.
+    private final Map<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
+
+    private long uses;
+
+    /** @param facts the memory that the reasoner holds, in the facts of a {@code ReasoningBudget} */
+    RowStore(long facts, ReasoningLimits limits) {
+        this.graphBytes = facts * MemoryBudget.FACT_BYTES;
+        this.limitBytes = limits.size() * MemoryBudget.FACT_BYTES;
+    }
+
+    /**
+     * Notes a use of a selector, and returns the entries that can serve it. The first is indexed by the values of patterns. Until that
+     * has rows, which may never fit, the second serves only the selector's own values. Only the last entry can have rows.
+     */
+    List<Entry> use(SparqlSelector selector, List<String> indexable) {
+        Set<String> compared = selector.query().comparedParameters();
+        if (!selector.boundTerms().keySet().containsAll(compared)) {
+            return List.of();
+        }
+        List<Entry> usable = new ArrayList<>(2);
+        if (!indexable.isEmpty()) {
+            usable.add(use(keyOf(selector, indexable)));
+        }
+        if (!compared.isEmpty() && (usable.isEmpty() || usable.getFirst().rows().isEmpty())) {
+            usable.add(use(keyOf(selector, List.of())));
+        }
+        return List.copyOf(usable);
+    }
+
+    private static Key keyOf(SparqlSelector selector, List<String> indexed) {
+        Map<String, Term> fixed = new HashMap<>(selector.boundTerms());
+        selector.query().comparedParameters().forEach(fixed::remove);
+        indexed.forEach(fixed::remove);
+        return new Key(selector.text(), fixed, indexed);
+    }
+
+    private synchronized Entry use(Key key) {
+        long now = ++uses;
+        Entry entry = entries.computeIfAbsent(key, first -> new Entry(key.indexed, now));
+        entry.lastUse = now;
+        if (entries.size() > QUERIES_MAX) {
+            entries.remove(entries.keySet().iterator().next());
+        }
+        return entry;
+    }
+
+    /** Notes a run of the whole query, and returns whether the caller should now try to store it. */
+    synchronized boolean noteRun(Entry entry, long steps) {
+        entry.steps += steps;
+        if (++entry.runs < entry.runsOfNextAttempt) {
+            return false;
+        }
+        entry.runsOfNextAttempt *= RUNS_FACTOR;
+        entry.isDue = true;
+        return true;
+    }
+
+    /** Returns one of the entries for which {@link #noteRun} has asked for an attempt. */
+    synchronized Optional<Entry> takeDue(List<Entry> usable) {
+        Optional<Entry> due = usable.stream().filter(entry -> entry.isDue).findFirst();
+        due.ifPresent(entry -> entry.isDue = false);
+        return due;
+    }
+
+    /** Begins an attempt. Its rows may displace only those that nobody has used since its last one, so that busy queries do not take turns. */
+    synchronized Allowance allow(Entry entry, long reasonerBytesMax) {
+        long usedBytes = entries.values().stream()
+                .filter(other -> other.lastUse > entry.lastAttempt)
+                .mapToLong(Entry::bytes)
+                .sum();
+        entry.lastAttempt = uses;
+        return new Allowance(
+                entry.steps,
+                ROWS_PER_START + entry.steps / Math.max(1, entry.runs),
+                bytesMax(reasonerBytesMax) - usedBytes);
+    }
+
+    /** Keeps the rows, and drops the least recently used ones beyond the limit. */
+    synchronized void put(Entry entry, StoredRows rows, long reasonerBytesMax) {
+        entry.rows = new SoftReference<>(rows);
+        entry.isDue = false;
+        entry.runs = 0;
+        entry.steps = 0;
+        entry.runsOfNextAttempt = RUNS_FACTOR;
+        long excess = entries.values().stream().mapToLong(Entry::bytes).sum() - bytesMax(reasonerBytesMax);
+        for (Entry oldest : entries.values()) {
+            if (excess > 0) {
+                excess -= oldest.bytes();
+                oldest.rows.clear();
+            }
+        }
+    }
+
+    private long bytesMax(long reasonerBytesMax) {
+        return Math.min(reasonerBytesMax / MEMORY_DIVISOR, Math.min(reasonerBytesMax, limitBytes) - graphBytes);
+    }
+}
