@@ -173,7 +173,7 @@ public final class CatalogMirror {
      * Completes once the listener has every change that was acknowledged before this call. A mirror that follows the changes, or is younger
      * than {@code inference.tagsMaxAge}, counts as current.
      */
-    CompletableFuture<Void> refresh() {
+    public CompletableFuture<Void> refresh() {
         CompletableFuture<Void> result;
         long turn;
         synchronized (this) {
@@ -223,26 +223,26 @@ public final class CatalogMirror {
     }
 
     /** Returns whether an entry is registered. The listener may not have been notified yet. */
-    boolean contains(String entry) {
+    public boolean contains(String entry) {
         return entries.contains(entry);
     }
 
     /** Returns whether the next read is expected to fetch only changes. */
-    boolean isIncremental() {
+    public boolean isIncremental() {
         return position.isPresent();
     }
 
     /** Returns why the last read failed, if it did. */
-    Optional<RegistryException> failure() {
+    public Optional<RegistryException> failure() {
         return failure;
     }
 
-    DegradedReason degradedReason() {
+    public DegradedReason degradedReason() {
         return DegradedReason.assumed(incomplete);
     }
 
     /** Returns since when a copy has not been following the changes, for example because it has lost its position. */
-    OptionalLong behindSinceNanos() {
+    public OptionalLong behindSinceNanos() {
         return behindSinceNanos;
     }
 

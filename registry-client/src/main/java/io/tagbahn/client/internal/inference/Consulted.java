@@ -20,15 +20,15 @@ import java.util.stream.IntStream;
  * @param tagsMax how many of the best tags the answer has examined
  * @param judged the descriptions that the reasoner had read
  */
-record Consulted(NamespaceTags source, Providers providers, int tagsMax, PersistentMap<String, String> judged) {
+public record Consulted(NamespaceTags source, Providers providers, int tagsMax, PersistentMap<String, String> judged) {
 
     /** Call on the tags' thread. */
-    Consulted(NamespaceTags source, Matches matches) {
+    public Consulted(NamespaceTags source, Matches matches) {
         this(source, matches.providers(), matches.tagsMax(), source.runs().descriptions());
     }
 
     /** Returns the matching tags. Those that the answer has passed over come last, because they have no host to call. Thread-safe. */
-    List<String> tags(HostQuery query, Set<String> called) {
+    public List<String> tags(HostQuery query, Set<String> called) {
         List<String> tags = new ArrayList<>(matches(query).tags());
         int passed = IntStream.range(0, tags.size())
                 .filter(i -> called.contains(tags.get(i)))
@@ -39,7 +39,7 @@ record Consulted(NamespaceTags source, Providers providers, int tagsMax, Persist
     }
 
     /** Returns whether an IRI is a tag of the namespace, or a term of one. Thread-safe. */
-    boolean hasTerm(String iri) {
+    public boolean hasTerm(String iri) {
         return source.runs().factTerms().contains(iri) || source.entries().contains(iri);
     }
 
@@ -49,7 +49,7 @@ record Consulted(NamespaceTags source, Providers providers, int tagsMax, Persist
     }
 
     /** Adds the entries of a report that stand for each tag, if only some hosts of a tag qualify. Thread-safe. */
-    void addEntries(HostQuery query, Map<String, List<String>> entriesByTag) {
+    public void addEntries(HostQuery query, Map<String, List<String>> entriesByTag) {
         if (!providers.groups().isEmpty()) {
             for (Match match : matches(query).result().matches()) {
                 HostGroup group = providers.groups().get(match.distance() - 1);

@@ -13,13 +13,13 @@ import java.util.concurrent.CompletableFuture;
  * Keeps a departure from overtaking the registrations before it, which take longer because the reasoner has to read them. A departed host stays
  * until the answers reflect a {@link ReadBarrier}. If that takes too long, the host leaves and the answers are stale. Confined to the copy's thread.
  */
-final class DeployOrder {
+public final class DeployOrder {
 
     /** Exceeds {@link Lag#PATIENCE}, and leaves the callers time to drop the host within a second. */
     private static final Duration HOLD_MAX = Duration.ofMillis(750);
 
     /** A host that the registry no longer offers. */
-    final class Departure {
+    public final class Departure {
         private final long leftNanos;
         private CompletableFuture<Void> received = CompletableFuture.completedFuture(null);
         private OptionalLong receivedNanos = OptionalLong.empty();
@@ -31,15 +31,15 @@ final class DeployOrder {
         }
 
         /** Returns whether the earlier registrations have arrived, although they may be unread. */
-        boolean hasReceivedAll() {
+        public boolean hasReceivedAll() {
             return received.isDone();
         }
 
-        boolean isOverdue() {
+        public boolean isOverdue() {
             return polling.nanos().getAsLong() - leftNanos >= HOLD_MAX.toNanos();
         }
 
-        boolean isHeld() {
+        public boolean isHeld() {
             return pending.contains(this) && !isOverdue();
         }
 
@@ -58,14 +58,14 @@ final class DeployOrder {
     private CompletableFuture<Void> lastBarrier = CompletableFuture.completedFuture(null);
 
     /** @param listener called on any thread if a departure may have ended */
-    DeployOrder(PollingContext polling, ReadBarrier barrier, Runnable listener) {
+    public DeployOrder(PollingContext polling, ReadBarrier barrier, Runnable listener) {
         this.polling = polling;
         this.barrier = barrier;
         this.listener = listener;
     }
 
     /** @param hasReplica whether other hosts take its calls, so that it need not wait for a successor */
-    Departure add(long leftNanos, boolean hasReplica) {
+    public Departure add(long leftNanos, boolean hasReplica) {
         Departure departure = new Departure(leftNanos);
         if (!hasReplica) {
             departure.received = nextBarrier();
@@ -75,12 +75,12 @@ final class DeployOrder {
         return departure;
     }
 
-    static boolean isReplica(Instance other, Instance host) {
+    public static boolean isReplica(Instance other, Instance host) {
         return other.canTakeCalls() && other.serviceName().equals(host.serviceName());
     }
 
     /** Call it if a successor may have been replaced too, before the copy has seen its hosts. */
-    void renewBarriers() {
+    public void renewBarriers() {
         for (Departure departure : pending) {
             departure.received = nextBarrier();
             departure.receivedNanos = OptionalLong.empty();
@@ -88,7 +88,7 @@ final class DeployOrder {
     }
 
     /** Call it if a new provider has turned out to have no host. */
-    void successorMissed() {
+    public void successorMissed() {
         pending.forEach(departure -> departure.mayLeaveGap |= departure.hasReceivedAll());
         renewBarriers();
     }
@@ -105,18 +105,18 @@ final class DeployOrder {
     }
 
     /** @param unread the changes that have arrived, but that the answers do not reflect yet */
-    void advance(Lag unread) {
+    public void advance(Lag unread) {
         pending.removeIf(departure -> departure.hasReadAll(unread));
     }
 
-    void noteLag(Lag lag) {
+    public void noteLag(Lag lag) {
         pending.forEach(departure -> lag.lacksChange(departure.leftNanos));
         pending.stream()
                 .filter(departure -> departure.mayLeaveGap)
                 .forEach(departure -> lag.isStaleSince(departure.leftNanos));
     }
 
-    boolean isSettled() {
+    public boolean isSettled() {
         return pending.isEmpty();
     }
 }

@@ -29,11 +29,11 @@ import java.util.stream.Stream;
  * @param providers the tags of each provider whose hosts may have made one of the statements
  * @param compared the descriptions and statements by which the selector compares providers
  */
-record FactHosts(Set<String> statements, Map<String, MatchResult> providers, Set<String> compared) {
+public record FactHosts(Set<String> statements, Map<String, MatchResult> providers, Set<String> compared) {
 
     private static final FactHosts NONE = new FactHosts(Set.of(), Map.of(), Set.of());
 
-    static FactHosts of(SparqlSelector selector, FactGraph graph, ProviderTags tags) {
+    public static FactHosts of(SparqlSelector selector, FactGraph graph, ProviderTags tags) {
         DisputableFacts disputable = graph.disputable(selector);
         if (disputable.isEmpty()) {
             return NONE;
@@ -52,11 +52,11 @@ record FactHosts(Set<String> statements, Map<String, MatchResult> providers, Set
                 disputable.compared().values().stream().flatMap(List::stream).collect(Collectors.toSet()));
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return statements.isEmpty() && providers.isEmpty();
     }
 
-    Stream<String> tags() {
+    public Stream<String> tags() {
         return Stream.concat(
                 statements.stream(),
                 providers.values().stream()
@@ -70,7 +70,7 @@ record FactHosts(Set<String> statements, Map<String, MatchResult> providers, Set
      * @param hostsOf returns empty if the registry has not responded
      * @param leaving the hosts that are still listed only until the answers no longer need them
      */
-    static Disputes disputes(
+    public static Disputes disputes(
             Collection<FactHosts> all,
             FactGraph graph,
             Function<String, Optional<List<Instance>>> hostsOf,

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * A selector whose query runs again for each new graph of one namespace. Until that run ends, it answers from the last state
  * with the former graph, without the hosts that have gone since. Confined to the copy's thread.
  */
-final class FollowedSelector {
+public final class FollowedSelector {
 
     /** A state without its graph, which a failing query would otherwise keep in memory. */
     private record Listing(ProviderTags tags, PersistentMap<String, Hosts> hosts, Lag lag) {}
@@ -44,7 +44,7 @@ final class FollowedSelector {
     private volatile boolean isWakeUpScheduled;
 
     /** @param listener called on any thread if the answer may have changed */
-    FollowedSelector(SparqlSelector selector, NamespaceTags tags, StatePublisher states, Runnable listener) {
+    public FollowedSelector(SparqlSelector selector, NamespaceTags tags, StatePublisher states, Runnable listener) {
         this.selector = selector;
         this.tags = tags;
         this.states = states;
@@ -63,7 +63,7 @@ final class FollowedSelector {
      *
      * @throws RegistryException if the query fails, or if the registry fails and no host is known
      */
-    Optional<Inferred> answer(Lag lag) {
+    public Optional<Inferred> answer(Lag lag) {
         Optional<Providers> providers = result.latest(lag);
         ProviderState state = states.state().orElse(null);
         if (state == null) {
@@ -143,7 +143,7 @@ final class FollowedSelector {
         }
     }
 
-    void close() {
+    public void close() {
         result.abandon();
         states.repin(pinned, Set.of());
         states.release(selector);

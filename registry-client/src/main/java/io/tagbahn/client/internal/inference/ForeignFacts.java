@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Marks the facts in an explanation that a matching host has not registered itself. An index fetches the hosts of those facts
  * with the lookup. For a copy, an instance of this class watches them, on the copy's thread.
  */
-final class ForeignFacts implements HostWatches.Subscriber {
+public final class ForeignFacts implements HostWatches.Subscriber {
 
     private final CatalogMirror catalog;
     private final HostWatches watches;
@@ -38,14 +38,14 @@ final class ForeignFacts implements HostWatches.Subscriber {
     private @Nullable Set<String> awaited;
 
     /** @param listener called if a mark may have changed */
-    ForeignFacts(CatalogMirror catalog, HostWatches watches, Runnable listener) {
+    public ForeignFacts(CatalogMirror catalog, HostWatches watches, Runnable listener) {
         this.catalog = catalog;
         this.watches = watches;
         this.listener = listener;
     }
 
     /** Returns the facts of a matching tag's explanation that another host may have registered. */
-    static Stream<String> candidates(String tag, List<String> explanation, CatalogMirror catalog) {
+    public static Stream<String> candidates(String tag, List<String> explanation, CatalogMirror catalog) {
         return explanation.stream().flatMap(step -> factsOf(step, tag, catalog));
     }
 
@@ -67,7 +67,7 @@ final class ForeignFacts implements HostWatches.Subscriber {
     }
 
     /** @param hostsOf returns the hosts of a fact, or empty if they are not known */
-    static List<SemanticMatch> mark(
+    public static List<SemanticMatch> mark(
             List<SemanticMatch> matches, CatalogMirror catalog, Function<String, Optional<List<Instance>>> hostsOf) {
         List<SemanticMatch> marked = new ArrayList<>(matches.size());
         for (SemanticMatch match : matches) {
@@ -95,7 +95,7 @@ final class ForeignFacts implements HostWatches.Subscriber {
     }
 
     /** Watches the facts of these matches instead of the earlier ones, and marks those whose hosts are known. */
-    List<SemanticMatch> watchAndMark(List<SemanticMatch> matches) {
+    public List<SemanticMatch> watchAndMark(List<SemanticMatch> matches) {
         Set<String> facts = matches.stream()
                 .flatMap(match -> candidates(match.tag(), match.explanation(), catalog))
                 .collect(Collectors.toSet());
@@ -119,7 +119,7 @@ final class ForeignFacts implements HostWatches.Subscriber {
     }
 
     /** Returns whether the first explanations still lacked the hosts of a fact when they were last marked. */
-    boolean isLoading() {
+    public boolean isLoading() {
         return awaited != null && !awaited.isEmpty();
     }
 
@@ -129,7 +129,7 @@ final class ForeignFacts implements HostWatches.Subscriber {
         listener.run();
     }
 
-    void close() {
+    public void close() {
         watched.keySet().forEach(fact -> watches.unsubscribe(fact, this));
     }
 }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each tag is watched once, however many queries match it. New tags get a watch of their own, so the other watches
  * stay open. Small watches are merged once there are many. No watch is large, because each poll sends all of its tags.
  */
-final class HostWatches {
+public final class HostWatches {
 
     /** The most watches that are at most half full. Beyond it, the smaller half of them is merged. */
     private static final int SMALL_WATCHES_MAX = 32;
@@ -50,13 +50,13 @@ final class HostWatches {
      *
      * @param failure why its watch is failing; the instances are then the last known ones
      */
-    record Hosts(List<Instance> instances, DegradedReason reason, Optional<RegistryException> failure) {
+    public record Hosts(List<Instance> instances, DegradedReason reason, Optional<RegistryException> failure) {
 
-        static final Hosts NONE = new Hosts(List.of(), DegradedReason.NONE, Optional.empty());
+        public static final Hosts NONE = new Hosts(List.of(), DegradedReason.NONE, Optional.empty());
     }
 
     /** Receives the hosts of the tags that it watches. */
-    interface Subscriber {
+    public interface Subscriber {
         void hostsChanged(String tag, Hosts hosts);
     }
 
@@ -114,7 +114,7 @@ final class HostWatches {
     private final Set<WatchedTag> unwatched = new LinkedHashSet<>();
     private final Set<Batch> batches = new LinkedHashSet<>();
 
-    HostWatches(ClientContext runtime, OwnerThread thread) {
+    public HostWatches(ClientContext runtime, OwnerThread thread) {
         this.runtime = runtime;
         this.thread = thread;
 
@@ -122,7 +122,7 @@ final class HostWatches {
     }
 
     /** Watches a tag, and returns its hosts if they are known already. */
-    Optional<Hosts> subscribe(String spelling, Subscriber subscriber) {
+    public Optional<Hosts> subscribe(String spelling, Subscriber subscriber) {
         thread.assertCurrent();
         WatchedTag tag = tags.computeIfAbsent(spelling, WatchedTag::new);
         tag.subscribers.add(subscriber);
@@ -132,7 +132,7 @@ final class HostWatches {
         return Optional.ofNullable(tag.hosts);
     }
 
-    void unsubscribe(String spelling, Subscriber subscriber) {
+    public void unsubscribe(String spelling, Subscriber subscriber) {
         thread.assertCurrent();
         WatchedTag tag = tags.get(spelling);
         if (tag != null && tag.subscribers.remove(subscriber) && tag.subscribers.isEmpty()) {
@@ -259,7 +259,7 @@ final class HostWatches {
         });
     }
 
-    void close() {
+    public void close() {
         thread.assertCurrent();
         openTask.end();
         batches.forEach(batch -> batch.response.close());

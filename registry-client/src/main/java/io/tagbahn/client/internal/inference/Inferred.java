@@ -11,15 +11,15 @@ import java.util.Optional;
  * @param examined the answer before a selector's limit
  * @param ranking present for a selector
  */
-record Inferred(SemanticAnswer examined, Optional<ProviderRanking> ranking) {
+public record Inferred(SemanticAnswer examined, Optional<ProviderRanking> ranking) {
 
     /** Creates the result of a query by concept. */
-    Inferred(SemanticAnswer answer) {
+    public Inferred(SemanticAnswer answer) {
         this(answer, Optional.empty());
     }
 
     /** Returns the answer that the application gets. */
-    SemanticAnswer answer() {
+    public SemanticAnswer answer() {
         return ranking.map(ranked -> SemanticAnswers.withMatches(examined, ranked.selectedMatches()))
                 .orElse(examined);
     }

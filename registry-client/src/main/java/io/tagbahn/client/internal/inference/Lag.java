@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 public final class Lag {
 
     /** How long an answer waits for a change to be processed. After that, the previous state is served as stale. */
-    static final Duration PATIENCE = Duration.ofMillis(500);
+    public static final Duration PATIENCE = Duration.ofMillis(500);
 
     private OptionalLong sinceNanos = OptionalLong.empty();
     private boolean isStale;
@@ -29,7 +29,7 @@ public final class Lag {
     private volatile List<Consulted> consulted = List.of();
 
     /** Notes that the answer lacks a change of which the client learned at this time. */
-    void lacksChange(long learnedNanos) {
+    public void lacksChange(long learnedNanos) {
         unreadSinceNanos = earlier(unreadSinceNanos, learnedNanos);
         sinceNanos = earlier(sinceNanos, learnedNanos);
     }
@@ -39,24 +39,24 @@ public final class Lag {
     }
 
     /** Notes that the registry has not confirmed the answer since this time, which makes it stale at once. */
-    void isStaleSince(long confirmedNanos) {
+    public void isStaleSince(long confirmedNanos) {
         sinceNanos = earlier(sinceNanos, confirmedNanos);
         isStale = true;
     }
 
     /** Notes that a selector's answer cannot be kept current. A refusal takes precedence over an outage. */
-    void registryFailed(RegistryException reason) {
+    public void registryFailed(RegistryException reason) {
         if (registryFailure.isEmpty() || !Failures.isOutage(reason)) {
             registryFailure = Optional.of(reason);
         }
     }
 
-    Optional<RegistryException> registryFailure() {
+    public Optional<RegistryException> registryFailure() {
         return registryFailure;
     }
 
     /** Adds the marks of another lag. */
-    void add(Lag other) {
+    public void add(Lag other) {
         other.sinceNanos.ifPresent(nanos -> sinceNanos = earlier(sinceNanos, nanos));
         other.unreadSinceNanos.ifPresent(this::lacksChange);
         isStale |= other.isStale;
@@ -64,7 +64,7 @@ public final class Lag {
         other.registryFailure.ifPresent(this::registryFailed);
     }
 
-    boolean marksLike(Lag other) {
+    public boolean marksLike(Lag other) {
         return sinceNanos.equals(other.sinceNanos)
                 && isStale == other.isStale
                 && unreadSinceNanos.equals(other.unreadSinceNanos)
@@ -72,19 +72,19 @@ public final class Lag {
                 && registryFailure.equals(other.registryFailure);
     }
 
-    long ageNanos(ClientContext client) {
+    public long ageNanos(ClientContext client) {
         return sinceNanos.isEmpty() ? 0 : Math.max(0, client.nanos().getAsLong() - sinceNanos.getAsLong());
     }
 
-    OptionalLong sinceNanos() {
+    public OptionalLong sinceNanos() {
         return sinceNanos;
     }
 
-    boolean lacksAnyChange() {
+    public boolean lacksAnyChange() {
         return sinceNanos.isPresent();
     }
 
-    boolean lacksChangeFrom(long nanos) {
+    public boolean lacksChangeFrom(long nanos) {
         return sinceNanos.isPresent() && sinceNanos.getAsLong() - nanos <= 0;
     }
 
@@ -97,17 +97,17 @@ public final class Lag {
     }
 
     /** Notes the last search in a namespace. */
-    void consulted(Consulted latest) {
+    public void consulted(Consulted latest) {
         consulted = Stream.concat(
                         consulted.stream().filter(each -> !each.source().equals(latest.source())), Stream.of(latest))
                 .toList();
     }
 
-    List<Consulted> consulted() {
+    public List<Consulted> consulted() {
         return consulted;
     }
 
-    void reasoningFailed(InvalidArgument reason) {
+    public void reasoningFailed(InvalidArgument reason) {
         failure = Optional.of(reason);
     }
 
@@ -117,7 +117,7 @@ public final class Lag {
      *
      * @param otherFailure a failure of inference that has not been noted here
      */
-    SemanticAnswer mark(SemanticAnswer answer, Optional<InvalidArgument> otherFailure, ClientContext client) {
+    public SemanticAnswer mark(SemanticAnswer answer, Optional<InvalidArgument> otherFailure, ClientContext client) {
         long ageNanos = ageNanos(client);
         SemanticAnswer marked = answer;
         if ((isStale || ageNanos >= PATIENCE.toNanos()) && !answer.freshness().stale()) {

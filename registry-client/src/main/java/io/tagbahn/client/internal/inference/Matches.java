@@ -37,12 +37,12 @@ import org.slf4j.LoggerFactory;
  * @param providers the result of a selector's query, or none for any other query
  * @param tagsMax how many tags were requested from the index
  */
-record Matches(HostQuery query, Providers providers, MatchResult result, String ontologyVersion, int tagsMax) {
+public record Matches(HostQuery query, Providers providers, MatchResult result, String ontologyVersion, int tagsMax) {
 
     private static final Logger log = LoggerFactory.getLogger(Matches.class);
 
     /** @throws InvalidArgument if the pattern is a short name that is unknown or ambiguous */
-    static Matches of(TagIndex index, HostQuery query, Providers providers, int tagsMax) {
+    public static Matches of(TagIndex index, HostQuery query, Providers providers, int tagsMax) {
         MatchResult result = query instanceof MatchQuery match
                 ? index.tryMatch(match, tagsMax, Integer.MAX_VALUE).orElseThrow()
                 : index.select(providers, tagsMax);
@@ -50,17 +50,17 @@ record Matches(HostQuery query, Providers providers, MatchResult result, String 
     }
 
     /** Returns how many tags to request first. */
-    static int firstTagsMax(HostQuery query) {
+    public static int firstTagsMax(HostQuery query) {
         return query instanceof SparqlSelector selector ? ProviderRanking.examinedFirst(selector) : tagLimit(query);
     }
 
     /** Returns the most tags in an answer. A selector has a {@link ProviderRanking} instead. */
-    static int tagLimit(HostQuery query) {
+    public static int tagLimit(HostQuery query) {
         return query instanceof MatchQuery match ? match.limit() : Integer.MAX_VALUE;
     }
 
     /** Returns the providers whose tags were examined. */
-    Providers examined() {
+    public Providers examined() {
         List<Match> matches = result.matches();
         return query instanceof SparqlSelector && matches.size() >= tagsMax
                 ? providers.first(matches.get(matches.size() - 1).distance())
@@ -68,13 +68,13 @@ record Matches(HostQuery query, Providers providers, MatchResult result, String 
     }
 
     /** Parses entries of the registry for a {@link TagIndex}. */
-    static List<Tag> parse(Collection<String> entries) {
+    public static List<Tag> parse(Collection<String> entries) {
         List<Tag> tags = new ArrayList<>(entries.size());
         entries.forEach(entry -> parse(entry).ifPresent(tags::add));
         return tags;
     }
 
-    static Optional<Tag> parse(String entry) {
+    public static Optional<Tag> parse(String entry) {
         try {
             return Optional.of(Tag.parse(entry));
         } catch (InvalidArgument e) {
@@ -99,12 +99,12 @@ record Matches(HostQuery query, Providers providers, MatchResult result, String 
                 .answer(new TagPeers(hosts, false), reason);
     }
 
-    List<String> tags() {
+    public List<String> tags() {
         return result.matches().stream().map(Match::tag).toList();
     }
 
     /** Joins the tags with their instances, up to the query's limit. */
-    SemanticAnswer answer(TagPeers hosts, DegradedReason catalogReason) {
+    public SemanticAnswer answer(TagPeers hosts, DegradedReason catalogReason) {
         List<SemanticMatch> matches = new ArrayList<>();
         for (Match match : result.matches()) {
             List<Instance> instances = hosts.instances().getOrDefault(match.tag(), List.of()).stream()
@@ -123,7 +123,7 @@ record Matches(HostQuery query, Providers providers, MatchResult result, String 
     }
 
     /** Returns an answer with the given matches, and with the diagnostics of this result. */
-    SemanticAnswer answer(List<SemanticMatch> matches, DegradedReason reason) {
+    public SemanticAnswer answer(List<SemanticMatch> matches, DegradedReason reason) {
         SemanticAnswer answer =
                 new SemanticAnswer(matches, ontologyVersion, reason, result.diagnostics(), Freshness.NOW);
         Optional<String> cutOff =
@@ -132,12 +132,12 @@ record Matches(HostQuery query, Providers providers, MatchResult result, String 
     }
 
     /** Returns how many tags to request next, if these are too few. */
-    int widerTagsMax() {
+    public int widerTagsMax() {
         return (int) Math.min(Integer.MAX_VALUE, 4L * tagsMax);
     }
 
     /** Returns whether an answer needs tags that were not examined, because it has room or no confirmed host that can take calls. */
-    boolean isTooNarrowFor(SemanticAnswer answer) {
+    public boolean isTooNarrowFor(SemanticAnswer answer) {
         if (query instanceof SparqlSelector selector) {
             return result.matches().size() >= tagsMax
                     && !ProviderRanking.of(selector, providers, answer.matches())
@@ -149,7 +149,7 @@ record Matches(HostQuery query, Providers providers, MatchResult result, String 
     }
 
     /** Answers a query from the records of some hosts alone. */
-    static SemanticAnswer amongRecords(
+    public static SemanticAnswer amongRecords(
             Collection<ListedInstance> hosts, HostQuery query, Providers providers, TermClosure closure) {
         Map<String, List<Instance>> byEntry = new HashMap<>();
         for (ListedInstance host : hosts) {
@@ -161,7 +161,7 @@ record Matches(HostQuery query, Providers providers, MatchResult result, String 
     }
 
     /** Returns a host's service name and its tags. */
-    static Stream<String> entriesOf(ListedInstance host) {
+    public static Stream<String> entriesOf(ListedInstance host) {
         return Stream.concat(Stream.of(host.instance().serviceName().value()), host.tags().stream())
                 .distinct();
     }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class NamespaceTags implements CatalogMirror.Listener {
 
     /** Follows the changes, on the tags' thread. */
-    interface Listener {
+    public interface Listener {
 
         /** Called before a change. Returns the entries to remove now, and must {@linkplain NamespaceTags#remove remove} the others later. */
         List<String> withhold(List<String> added, List<String> removed);
@@ -111,41 +111,41 @@ public final class NamespaceTags implements CatalogMirror.Listener {
     }
 
     /** Returns the tags of another namespace, which has its own facts and conclusions. Thread-safe. */
-    NamespaceTags inNamespace(Namespace namespace) {
+    public NamespaceTags inNamespace(Namespace namespace) {
         return new NamespaceTags(client.inNamespace(namespace), ontologies, thread, pace, answered);
     }
 
     /** Returns the view of the client that reads only this namespace. Thread-safe. */
-    ClientContext client() {
+    public ClientContext client() {
         return client;
     }
 
     /** Thread-safe. */
-    OwnerThread thread() {
+    public OwnerThread thread() {
         return thread;
     }
 
     /** Thread-safe. */
-    CatalogMirror entries() {
+    public CatalogMirror entries() {
         return entries;
     }
 
-    ReasonerRuns runs() {
+    public ReasonerRuns runs() {
         return runs;
     }
 
-    SelectorRuns selectors() {
+    public SelectorRuns selectors() {
         return selectors;
     }
 
     /** Starts to follow the registry. Thread-safe. */
-    void follow(Listener follower) {
+    public void follow(Listener follower) {
         listener = Optional.of(follower);
         entries.start();
     }
 
     /** Completes when the tags have arrived, and a reasoner that reads them has ended its first run. Thread-safe. */
-    CompletableFuture<Void> loaded() {
+    public CompletableFuture<Void> loaded() {
         return loaded;
     }
 
@@ -164,18 +164,18 @@ public final class NamespaceTags implements CatalogMirror.Listener {
      *
      * @throws InvalidArgument if every run of the reasoner has failed
      */
-    Optional<TagIndex> index() {
+    public Optional<TagIndex> index() {
         requireConclusions();
         return hasClosure ? Optional.of(index) : Optional.empty();
     }
 
     /** Returns the index with all tags that have arrived, even if it cannot answer queries. */
-    TagIndex latestIndex() {
+    public TagIndex latestIndex() {
         return index;
     }
 
     /** Returns the newest index that has the same facts as the reasoner's graph. */
-    TagIndex indexOfGraph() {
+    public TagIndex indexOfGraph() {
         return indexOfGraph;
     }
 
@@ -186,7 +186,7 @@ public final class NamespaceTags implements CatalogMirror.Listener {
     }
 
     /** Notes why the conclusions of a copy may be out of date. */
-    void noteLag(Lag lag) {
+    public void noteLag(Lag lag) {
         runs.failure().ifPresent(lag::reasoningFailed);
         entries.behindSinceNanos().ifPresent(lag::lacksChange);
         runs.backlog().map(Backlog::sinceNanos).ifPresent(lag::lacksChange);
@@ -202,7 +202,7 @@ public final class NamespaceTags implements CatalogMirror.Listener {
     }
 
     /** Applies the latest ontologies: at once, or by a run of the reasoner if that reads the tags. */
-    void applyOntologies() {
+    public void applyOntologies() {
         thread.assertCurrent();
         OntologySource.Compiled compiled = ontologies.latest();
         if (compiled.reasoner().isPresent()) {
@@ -223,27 +223,27 @@ public final class NamespaceTags implements CatalogMirror.Listener {
     }
 
     /** Fetches and applies the ontologies, because a host's new tags may use a concept that was uploaded just before them. */
-    CompletableFuture<Void> refreshOntologies() {
+    public CompletableFuture<Void> refreshOntologies() {
         return ontologies.current().thenRunAsync(this::applyOntologies, thread);
     }
 
     /** Returns whether the index reflects the latest ontologies, after they have been {@linkplain #applyOntologies applied}. */
-    boolean usesLatestOntologies() {
+    public boolean usesLatestOntologies() {
         return reasoningFailure().isEmpty() && !ontologies.latest().isDelegated() && !runs.hasUnreadOntologies();
     }
 
     /** Returns whether the explanations of a query can have facts from the tags. Thread-safe. */
-    boolean explainsFacts(HostQuery query) {
+    public boolean explainsFacts(HostQuery query) {
         return query instanceof MatchQuery match && match.explain() && ontologies.readsTags();
     }
 
     /** Returns the union of two answers to a query. Thread-safe. */
-    SemanticAnswer merge(HostQuery query, SemanticAnswer fresh, SemanticAnswer other) {
+    public SemanticAnswer merge(HostQuery query, SemanticAnswer fresh, SemanticAnswer other) {
         return ontologies.cacheKey(query).merge(fresh, other);
     }
 
     /** Returns whether a host has a fact that the reasoner has yet to read. */
-    boolean hasUnreadFacts(ListedInstance host) {
+    public boolean hasUnreadFacts(ListedInstance host) {
         thread.assertCurrent();
         return ontologies.readsTags()
                 && Matches.parse(host.tags()).stream()
@@ -259,7 +259,7 @@ public final class NamespaceTags implements CatalogMirror.Listener {
     }
 
     /** Removes entries that the listener has withheld. */
-    void remove(List<String> withheld) {
+    public void remove(List<String> withheld) {
         if (!withheld.isEmpty()) {
             apply(List.of(), withheld);
         }

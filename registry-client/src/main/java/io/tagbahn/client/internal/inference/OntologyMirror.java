@@ -110,7 +110,7 @@ public final class OntologyMirror implements OntologySource {
         this.ruleTerms = reasoning.map(chosen -> chosen.setup().ruleTerms()).orElse(Set.of());
     }
 
-    Set<String> ruleTerms() {
+    public Set<String> ruleTerms() {
         return ruleTerms;
     }
 

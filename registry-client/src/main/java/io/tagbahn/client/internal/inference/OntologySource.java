@@ -77,7 +77,7 @@ public interface OntologySource {
         }
 
         /** Returns whether there is a closure that knows the names in a query. */
-        boolean resolves(HostQuery query) {
+        public boolean resolves(HostQuery query) {
             try {
                 return closure.isPresent()
                         && !(query instanceof MatchQuery match

@@ -36,7 +36,7 @@ public final class OwnerThread implements Executor {
     }
 
     /** @throws IllegalStateException unless it is called by a task of this executor */
-    void assertCurrent() {
+    public void assertCurrent() {
         if (!Thread.currentThread().equals(current)) {
             throw new IllegalStateException("the state of an index or a copy was used outside its owner thread, on "
                     + Thread.currentThread().getName());

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * keeps a removed description, and how long a host stays under a tag that it has left. Both also stay while the registry may
  * merely have lost them. Confined to the copy's thread.
  */
-final class ProviderChanges {
+public final class ProviderChanges {
 
     private final NamespaceTags tags;
     private final LongSupplier nanos;
@@ -83,7 +83,7 @@ final class ProviderChanges {
         return Optional.ofNullable(moves.get(id));
     }
 
-    List<InstanceId> movingHosts() {
+    public List<InstanceId> movingHosts() {
         return moves.values().stream()
                 .filter(move -> move.departure().isEmpty())
                 .map(move -> move.instance().id())
@@ -112,12 +112,12 @@ final class ProviderChanges {
         listener.run();
     }
 
-    ProviderWatches watches() {
+    public ProviderWatches watches() {
         return watches;
     }
 
     /** Notes a change of the catalog, and returns the removed entries that need not be held. */
-    List<String> withhold(List<String> added, List<String> removed) {
+    public List<String> withhold(List<String> added, List<String> removed) {
         removals.forgetOldArrivals();
         added.forEach(removals::added);
         if (added.stream().anyMatch(watches::isWatched) || removed.stream().anyMatch(watches::isLoading)) {
@@ -286,7 +286,7 @@ final class ProviderChanges {
     }
 
     /** Returns whether a removal waits for a host, and so will probably follow in a moment. */
-    boolean expectsRemovals() {
+    public boolean expectsRemovals() {
         return !awaited.isEmpty();
     }
 

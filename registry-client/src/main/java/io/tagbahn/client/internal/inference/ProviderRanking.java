@@ -31,9 +31,9 @@ import java.util.stream.Stream;
  * @param standIns those of the selected providers that are only the first backups of one that may have been lost
  * @param isFilled whether no further provider could change the ranking
  */
-record ProviderRanking(List<Place> selected, List<Place> standIns, List<Place> backups, boolean isFilled) {
+public record ProviderRanking(List<Place> selected, List<Place> standIns, List<Place> backups, boolean isFilled) {
 
-    static final ProviderRanking NONE = new ProviderRanking(List.of(), List.of(), List.of(), /* isFilled= */ false);
+    public static final ProviderRanking NONE = new ProviderRanking(List.of(), List.of(), List.of(), /* isFilled= */ false);
 
     static final int BACKUPS_MAX = 10;
 
@@ -47,10 +47,10 @@ record ProviderRanking(List<Place> selected, List<Place> standIns, List<Place> b
      * @param provider the original IRI, which all versions of a provider share
      * @param isLost whether its hosts are kept only because the registry may have lost them
      */
-    record Version(int rank, String provider, List<SemanticMatch> matches, boolean isLost) {}
+    public record Version(int rank, String provider, List<SemanticMatch> matches, boolean isLost) {}
 
     /** A provider, with those of its versions that tie. Places with the same rank tie with each other. */
-    record Place(
+    public record Place(
             int rank,
             String provider,
             int versions,
@@ -70,21 +70,21 @@ record ProviderRanking(List<Place> selected, List<Place> standIns, List<Place> b
         }
     }
 
-    static boolean hasLimit(HostQuery query) {
+    public static boolean hasLimit(HostQuery query) {
         return query instanceof SparqlSelector selector && selector.limit() < Integer.MAX_VALUE;
     }
 
     /** Returns how many providers or tags to examine first. */
-    static int examinedFirst(SparqlSelector selector) {
+    public static int examinedFirst(SparqlSelector selector) {
         return (int) Math.min(Integer.MAX_VALUE, 2L * selector.limit() + BACKUPS_MAX + SPARE);
     }
 
-    static String originalOf(String provider) {
+    public static String originalOf(String provider) {
         return OwnedIri.parse(provider).map(OwnedIri::originalProvider).orElse(provider);
     }
 
     /** Ranks the matches of {@link TagIndex#select}. */
-    static ProviderRanking of(SparqlSelector selector, Providers providers, List<SemanticMatch> matches) {
+    public static ProviderRanking of(SparqlSelector selector, Providers providers, List<SemanticMatch> matches) {
         List<Version> versions = new ArrayList<>();
         matches.stream()
                 .collect(Collectors.groupingBy(match -> match.distance() - 1, TreeMap::new, Collectors.toList()))
@@ -96,7 +96,7 @@ record ProviderRanking(List<Place> selected, List<Place> standIns, List<Place> b
         return of(selector, versions);
     }
 
-    static ProviderRanking of(SparqlSelector selector, List<Version> versions) {
+    public static ProviderRanking of(SparqlSelector selector, List<Version> versions) {
         if (!hasLimit(selector)) {
             List<Place> all = versions.stream()
                     .map(each -> new Place(each.rank(), each.provider(), each.matches(), each.isLost()))
@@ -193,7 +193,7 @@ record ProviderRanking(List<Place> selected, List<Place> standIns, List<Place> b
         return Availability.best(matches, match -> Availability.best(match.instances(), Availability::of));
     }
 
-    List<String> selectedProviders() {
+    public List<String> selectedProviders() {
         return selected.stream().map(Place::provider).distinct().toList();
     }
 
@@ -210,7 +210,7 @@ record ProviderRanking(List<Place> selected, List<Place> standIns, List<Place> b
     }
 
     /** Returns the selected places, and then each group of backups that share their calls. */
-    List<List<Place>> tiers(SparqlSelector selector) {
+    public List<List<Place>> tiers(SparqlSelector selector) {
         List<List<Place>> tiers = new ArrayList<>();
         tiers.add(new ArrayList<>(selected));
         tiers.getFirst().removeAll(standIns);
@@ -228,7 +228,7 @@ record ProviderRanking(List<Place> selected, List<Place> standIns, List<Place> b
     }
 
     /** Returns what the ranking means for calls. Each host keeps only its best place. */
-    Ranking forCalls(SparqlSelector selector) {
+    public Ranking forCalls(SparqlSelector selector) {
         if (!hasLimit(selector)) {
             return Ranking.NONE.withRowsOf(selectedMatches());
         }

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** Joins the providers that a query has found with their hosts, best first, until the ranking is filled. Used by one thread. */
-final class ProviderScan {
+public final class ProviderScan {
 
     private static final int WIDENING = 4;
 
@@ -51,7 +51,7 @@ final class ProviderScan {
     private OptionalInt awaitedRank = OptionalInt.empty();
 
     /** @param lag has the failure of the registry, if there is one, and receives the marks of the examined tags */
-    ProviderScan(
+    public ProviderScan(
             SparqlSelector selector,
             Providers providers,
             NamespaceTags source,
@@ -159,7 +159,7 @@ final class ProviderScan {
     }
 
     /** Returns whether the hosts of a provider or a backup are on their way. Nobody waits for them in an outage. */
-    boolean lacksHosts() {
+    public boolean lacksHosts() {
         return awaitedRank.isPresent() && lag.registryFailure().isEmpty();
     }
 
@@ -178,7 +178,7 @@ final class ProviderScan {
     }
 
     /** @throws RegistryException if providers match, but none has a known host because the registry is failing */
-    Inferred result(DegradedReason catalogReason) {
+    public Inferred result(DegradedReason catalogReason) {
         if (matches.isEmpty() && hasFailedWatches) {
             throw lag.registryFailure().or(() -> notReady).orElseThrow();
         }

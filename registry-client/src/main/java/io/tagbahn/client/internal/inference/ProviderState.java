@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param queries the texts of the selectors whose candidates are followed
  * @param lag why the whole state may be out of date
  */
-record ProviderState(
+public record ProviderState(
         ReasonerRuns.Graph graph,
         ProviderTags tags,
         PersistentMap<String, Hosts> hosts,
@@ -57,12 +57,12 @@ record ProviderState(
         }
     }
 
-    Hosts hostsOf(String tag) {
+    public Hosts hostsOf(String tag) {
         return hosts.getOrDefault(tag, Hosts.UNKNOWN);
     }
 
     /** Returns whether the state follows a selector's candidates, and has the facts that its values need. */
-    boolean covers(SparqlSelector selector) {
+    public boolean covers(SparqlSelector selector) {
         return queries.contains(selector.text()) && graph.queried().containsAll(selector.predicates());
     }
 }

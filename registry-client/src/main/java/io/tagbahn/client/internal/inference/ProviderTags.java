@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The tags that each provider of one graph selects. Immutable and thread-safe. */
-final class ProviderTags {
+public final class ProviderTags {
 
     /** A query can make up any number of IRIs. */
     private static final int CACHED_MAX = 10_000;
@@ -21,7 +21,7 @@ final class ProviderTags {
     private final Map<String, Selected> cache = new ConcurrentHashMap<>();
 
     /** @param index has exactly the facts that the graph has */
-    ProviderTags(TagIndex index, PersistentMap<String, String> descriptions) {
+    public ProviderTags(TagIndex index, PersistentMap<String, String> descriptions) {
         this.index = index;
         this.descriptions = descriptions;
     }

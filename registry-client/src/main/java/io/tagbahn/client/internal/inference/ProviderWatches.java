@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * Watches the tags of providers for all selectors of one namespace: those that are pinned, and the most recently used of the
  * others. Confined to the copy's thread.
  */
-final class ProviderWatches implements HostWatches.Subscriber {
+public final class ProviderWatches implements HostWatches.Subscriber {
 
     /** The most tags that stay watched although nothing pins them. */
     static final int UNPINNED_MAX = 2_000;
@@ -155,7 +155,7 @@ final class ProviderWatches implements HostWatches.Subscriber {
     }
 
     /** Returns a host if it is under any tag. Thread-safe. */
-    Optional<Instance> find(InstanceId id) {
+    public Optional<Instance> find(InstanceId id) {
         return Optional.ofNullable(listings.get(id))
                 .map(Listing::instance)
                 .or(() -> changes.moveOf(id).map(HostMove::instance));

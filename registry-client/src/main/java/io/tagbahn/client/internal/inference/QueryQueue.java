@@ -32,7 +32,7 @@ public final class QueryQueue {
     private static final int RUNNING_MAX = 32;
 
     /** Keeps the many values of one slow query from taking all threads. */
-    static final int RUNNING_PER_TEXT_MAX = 4;
+    public static final int RUNNING_PER_TEXT_MAX = 4;
 
     /** Ordered by priority. */
     public enum Urgency {
@@ -80,7 +80,7 @@ public final class QueryQueue {
     }
 
     /** Returns a future that completes on the query's thread. Cancelling it skips a query that has not started. */
-    <T> CompletableFuture<T> submit(String text, Urgency urgency, Supplier<T> query) {
+    public <T> CompletableFuture<T> submit(String text, Urgency urgency, Supplier<T> query) {
         CompletableFuture<T> result = new CompletableFuture<>();
         Runnable start = () -> {
             try {

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Finds out when a copy has received all that the registry had acknowledged in one namespace. Confined to the copy's thread. */
-final class ReadBarrier {
+public final class ReadBarrier {
 
     /** Limits the pause between two checks to 800 ms. */
     private static final int BACKOFF_STEPS_MAX = 3;
@@ -17,7 +17,7 @@ final class ReadBarrier {
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     private boolean hasLastBegun = true;
 
-    ReadBarrier(NamespaceTags tags, HostWatches watches) {
+    public ReadBarrier(NamespaceTags tags, HostWatches watches) {
         this.tags = tags;
         this.watches = watches;
     }

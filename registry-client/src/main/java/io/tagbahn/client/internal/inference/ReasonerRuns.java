@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * All changes that arrive during a run share the next one.
  * Confined to the thread of its {@link NamespaceTags}, except where noted.
  */
-final class ReasonerRuns {
+public final class ReasonerRuns {
 
     private static final Logger log = LoggerFactory.getLogger(ReasonerRuns.class);
 
@@ -59,7 +59,7 @@ final class ReasonerRuns {
      * @param changedNanos since when answers may have lacked the oldest change that this run was the first to read
      * @param queried the predicates that a query may use on this graph
      */
-    record Graph(FactGraph facts, long run, long changedNanos, PredicateSet queried) {}
+    public record Graph(FactGraph facts, long run, long changedNanos, PredicateSet queried) {}
 
     /** @param withheld a tag of each description whose named parts are still unknown */
     private record Result(
@@ -184,17 +184,17 @@ final class ReasonerRuns {
     }
 
     /** Returns whether a fact can affect the conclusions. The others are kept too, because new ontologies or selectors may make them matter. */
-    boolean matters(String fact) {
+    public boolean matters(String fact) {
         return reasoner == null || reasoner.reads(fact);
     }
 
     /** Returns whether an entry is a fact that exists and {@link #matters}. */
-    boolean reads(String entry) {
+    public boolean reads(String entry) {
         return facts.contains(entry) && matters(entry);
     }
 
     /** Makes each run keep a graph with these predicates, and starts one if they did not so far. */
-    void keepGraph(PredicateSet predicates) {
+    public void keepGraph(PredicateSet predicates) {
         thread.assertCurrent();
         if (!keepsGraph && reasoner != null) {
             enqueue();
@@ -204,14 +204,14 @@ final class ReasonerRuns {
     }
 
     /** See {@link FactDemand#request}. */
-    void request(PredicateSet predicates) {
+    public void request(PredicateSet predicates) {
         thread.assertCurrent();
         demand.request(predicates);
         applyDemand();
     }
 
     /** See {@link FactDemand#refusal}. */
-    Optional<InvalidArgument> refusal(PredicateSet predicates) {
+    public Optional<InvalidArgument> refusal(PredicateSet predicates) {
         thread.assertCurrent();
         return demand.refusal(predicates);
     }
@@ -230,41 +230,41 @@ final class ReasonerRuns {
     }
 
     /** Returns the graph of the last successful run, if it was kept. */
-    Optional<Graph> graph() {
+    public Optional<Graph> graph() {
         thread.assertCurrent();
         return graph;
     }
 
     /** Returns a graph in which some hosts disagree. To a query, it is a new graph. */
-    Graph with(Graph built, Disputes disputes, long changedNanos) {
+    public Graph with(Graph built, Disputes disputes, long changedNanos) {
         thread.assertCurrent();
         return new Graph(
                 built.facts().with(disputes), Long.MIN_VALUE + disputedGraphs++, changedNanos, built.queried());
     }
 
-    WithheldDescriptions withheld() {
+    public WithheldDescriptions withheld() {
         return withheld;
     }
 
     /** Returns why the last run failed, if it did. Thread-safe. */
-    Optional<InvalidArgument> failure() {
+    public Optional<InvalidArgument> failure() {
         return failure;
     }
 
     /** Returns the descriptions that the last successful run has read. */
-    PersistentMap<String, String> descriptions() {
+    public PersistentMap<String, String> descriptions() {
         thread.assertCurrent();
         return descriptions;
     }
 
     /** Returns the number of runs that have ended. */
-    long ended() {
+    public long ended() {
         thread.assertCurrent();
         return ended;
     }
 
     /** Returns the number of runs that have read all facts. Call it only between runs. */
-    long wholeRuns() {
+    public long wholeRuns() {
         return incremental.wholeRuns();
     }
 
@@ -282,13 +282,13 @@ final class ReasonerRuns {
     }
 
     /** Returns the changes that the conclusions lack, if there are any. */
-    Optional<Backlog> backlog() {
+    public Optional<Backlog> backlog() {
         thread.assertCurrent();
         return Optional.ofNullable(running == null ? queued : running).map(Run::backlog);
     }
 
     /** Completes when a run has read all changes so far. Unless that is the first run, it gives up after a moment. */
-    CompletableFuture<Void> await(Lag lag) {
+    public CompletableFuture<Void> await(Lag lag) {
         thread.assertCurrent();
         Run first = running == null ? queued : running;
         if (first == null) {
@@ -301,7 +301,7 @@ final class ReasonerRuns {
     }
 
     /** Like {@link #await}, but never gives up, and completes on the owner thread. */
-    CompletableFuture<Void> awaitAll() {
+    public CompletableFuture<Void> awaitAll() {
         thread.assertCurrent();
         Run last = queued == null ? running : queued;
         return last == null ? CompletableFuture.completedFuture(null) : last.done();

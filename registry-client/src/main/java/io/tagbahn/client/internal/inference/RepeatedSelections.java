@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * Finds the reports that add nothing to the record of callers. Beyond the first values of a query, the registry keeps only one row
  * for each selection and one for each of the ontologies' terms, and sending a report costs more than running the query. Thread-safe.
  */
-final class RepeatedSelections {
+public final class RepeatedSelections {
 
     /** As many as get rows of their own on a node. */
     private static final int SEPARATE_VALUES = 100;
@@ -41,7 +41,7 @@ final class RepeatedSelections {
     private final Map<Key, Long> sent = new HashMap<>();
 
     /** Compares only the selections. */
-    RepeatedSelections() {
+    public RepeatedSelections() {
         this(term -> false);
     }
 
@@ -51,7 +51,7 @@ final class RepeatedSelections {
     }
 
     /** Returns whether other values have just reported the same selection and the same terms. If not, the caller must send this one. */
-    synchronized boolean isRedundant(SparqlSelector selector, QueryReports.Selected selected, long nowNanos) {
+    public synchronized boolean isRedundant(SparqlSelector selector, QueryReports.Selected selected, long nowNanos) {
         if (valuesByText.size() >= ENTRIES_MAX) {
             valuesByText.clear();
         }

@@ -25,7 +25,7 @@ import java.util.TreeMap;
  * Keeps the rankings of selectors in the cache file, which can hold only answers. There, the distance of a match is its tier, which
  * is 0 for the selected hosts, and its explanation is its provider.
  */
-final class SavedRankings {
+public final class SavedRankings {
 
     private SavedRankings() {}
 
@@ -34,7 +34,7 @@ final class SavedRankings {
         return new LookupQuery.Semantic(selection.query().explained(), selection.near(), selection.inference());
     }
 
-    static void save(ClientContext client, LookupQuery.Semantic key, SparqlSelector selector, Inferred found) {
+    public static void save(ClientContext client, LookupQuery.Semantic key, SparqlSelector selector, Inferred found) {
         if (!ProviderRanking.hasLimit(selector) || client.config().kept().file().isEmpty()) {
             return;
         }
@@ -57,7 +57,7 @@ final class SavedRankings {
     }
 
     /** @param selected the saved answer, which an index may have replaced since the ranking was saved */
-    static Ranking load(
+    public static Ranking load(
             ClientContext client, LookupQuery.Semantic key, SparqlSelector selector, SemanticAnswer selected) {
         Set<InstanceId> placed = SemanticAnswers.ids(selected);
         Map<InstanceId, String> providers = new HashMap<>();
@@ -80,7 +80,7 @@ final class SavedRankings {
     }
 
     /** Puts a selector's own values, which the file never has, into the rows of an answer that may come from there. */
-    static SemanticAnswer withValues(SemanticAnswer answer, HostQuery query) {
+    public static SemanticAnswer withValues(SemanticAnswer answer, HostQuery query) {
         if (!(query instanceof SparqlSelector selector)) {
             return answer;
         }

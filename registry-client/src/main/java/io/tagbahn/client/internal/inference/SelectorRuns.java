@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Runs the queries of selectors over the graph of one namespace, and keeps each result until the graph changes.
  * Confined to the thread of its {@link NamespaceTags}, except where noted.
  */
-final class SelectorRuns {
+public final class SelectorRuns {
 
     private static final Logger log = LoggerFactory.getLogger(SelectorRuns.class);
 
@@ -86,7 +86,7 @@ final class SelectorRuns {
     }
 
     /** Returns the result of a query if it is a selector, and makes the reasoner keep its graph from then on. */
-    Optional<Result> of(HostQuery query) {
+    public Optional<Result> of(HostQuery query) {
         thread.assertCurrent();
         if (!(query instanceof SparqlSelector selector)) {
             reasoner.request(PredicateSet.NONE);
@@ -102,7 +102,7 @@ final class SelectorRuns {
     }
 
     /** Returns a new result for a copy, whose graph may be older than the reasoner's. */
-    Result follow(SparqlSelector selector, Supplier<Optional<ReasonerRuns.Graph>> graphs) {
+    public Result follow(SparqlSelector selector, Supplier<Optional<ReasonerRuns.Graph>> graphs) {
         Result result = new Result(selector, graphs, Urgency.REFRESH);
         result.followClock();
         return result;
@@ -113,7 +113,7 @@ final class SelectorRuns {
     }
 
     /** Frees the graph and the results, unless a query is running. Returns whether it did. */
-    boolean release() {
+    public boolean release() {
         boolean isIdle = queue.isIdle();
         if (isIdle) {
             results.clear();
@@ -123,7 +123,7 @@ final class SelectorRuns {
     }
 
     /** Thread-safe. */
-    QueryQueue queue() {
+    public QueryQueue queue() {
         return queue;
     }
 
@@ -132,7 +132,7 @@ final class SelectorRuns {
      *
      * @throws InvalidArgument if the query fails
      */
-    Providers select(SparqlSelector selector, FactGraph graph, long askedNanos) {
+    public Providers select(SparqlSelector selector, FactGraph graph, long askedNanos) {
         try {
             answered.check(selector, graph, reasoner.factTerms());
             SparqlSelector timed = selector.at(client.clock());
@@ -156,7 +156,7 @@ final class SelectorRuns {
     }
 
     /** Returns the result of {@link #select}, or empty if that would take too long for the thread of a call. Thread-safe. */
-    Optional<Providers> filterStoredRows(SparqlSelector selector, FactGraph graph) {
+    public Optional<Providers> filterStoredRows(SparqlSelector selector, FactGraph graph) {
         Budget budget = new Budget(
                 graph.limits().size(),
                 client.nanos(),
@@ -215,7 +215,7 @@ final class SelectorRuns {
     }
 
     /** The providers of one selector. Reading an outdated result starts the query again. */
-    final class Result {
+    public final class Result {
         private static final long NO_RUN = -1;
 
         private final SparqlSelector selector;
@@ -246,18 +246,18 @@ final class SelectorRuns {
         }
 
         /** Returns the run of the reasoner in whose graph the last providers were found. */
-        long providersRun() {
+        public long providersRun() {
             return providersRun;
         }
 
         /** Returns whether the last providers or the next ones come from the graph of a run. */
-        boolean uses(long run) {
+        public boolean uses(long run) {
             return run == providersRun
                     || (pending != null && run == pending.graph().run());
         }
 
         /** Skips a run that has not started. */
-        void abandon() {
+        public void abandon() {
             isAbandoned = true;
             if (pending != null) {
                 pending.work().cancel(false);
@@ -274,7 +274,7 @@ final class SelectorRuns {
          *
          * @throws InvalidArgument if the query or the reasoner has failed, and has never succeeded
          */
-        Optional<Providers> latest(Lag lag) {
+        public Optional<Providers> latest(Lag lag) {
             update();
             Optional<InvalidArgument> cause =
                     graph().isPresent() ? failure : graphFailure().or(() -> failure);
@@ -307,13 +307,13 @@ final class SelectorRuns {
         }
 
         /** Returns the providers only if they reflect the last run of the reasoner. */
-        Optional<Providers> current() {
+        public Optional<Providers> current() {
             update();
             return !readsNewGraph() && failure.isEmpty() && graph().isPresent() ? providers : Optional.empty();
         }
 
         /** Completes when the query has read the present graph. If there is an earlier result, it gives up after a moment. */
-        CompletableFuture<Void> await(Lag lag) {
+        public CompletableFuture<Void> await(Lag lag) {
             repeatAtPresentTime();
             update();
             if (graph().isPresent()

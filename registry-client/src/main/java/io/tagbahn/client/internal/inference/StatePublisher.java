@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * providers that some value could select. A new graph enters the state only when the hosts of its candidates have arrived.
  * Confined to the copy's thread, except where noted.
  */
-final class StatePublisher {
+public final class StatePublisher {
 
     /** If a query has more candidates or they have more tags, hosts are fetched on demand. */
     static final int CANDIDATES_MAX = 1_000;
@@ -175,7 +175,7 @@ final class StatePublisher {
      * @param gracePeriod the longest time for which a caller retains a vanished host
      * @param listener called after the state or the status of the namespace has changed
      */
-    StatePublisher(
+    public StatePublisher(
             NamespaceTags tags,
             HostWatches hostWatches,
             ReadBarrier barrier,
@@ -194,20 +194,20 @@ final class StatePublisher {
     }
 
     /** Returns the state, or empty until there is a graph. Thread-safe. */
-    Optional<ProviderState> state() {
+    public Optional<ProviderState> state() {
         return state;
     }
 
-    VanishedProviders vanished() {
+    public VanishedProviders vanished() {
         return vanished;
     }
 
-    ProviderChanges changes() {
+    public ProviderChanges changes() {
         return changes;
     }
 
     /** Follows the candidates of a selector until it is {@linkplain #release released} as often. */
-    void follow(SparqlSelector selector) {
+    public void follow(SparqlSelector selector) {
         tags.runs().keepGraph(selector.predicates());
         if (queries.merge(
                                 selector.text(),
@@ -220,7 +220,7 @@ final class StatePublisher {
         }
     }
 
-    void release(SparqlSelector selector) {
+    public void release(SparqlSelector selector) {
         if (queries.computeIfPresent(
                         selector.text(),
                         (text, known) -> known.users() == 1 ? null : new Query(known.selector(), known.users() - 1))
@@ -234,12 +234,12 @@ final class StatePublisher {
         return Stream.concat(Stream.ofNullable(current), Stream.ofNullable(next));
     }
 
-    boolean isUnused() {
+    public boolean isUnused() {
         return queries.isEmpty();
     }
 
     /** Returns whether the state has the facts of a selector and the hosts of its candidates. */
-    boolean isReadyFor(SparqlSelector selector) {
+    public boolean isReadyFor(SparqlSelector selector) {
         return current != null
                 && state.filter(known -> known.covers(selector)).isPresent()
                 && current.hostsOf(selector.text())
@@ -257,7 +257,7 @@ final class StatePublisher {
         }
     }
 
-    void statusChanged() {
+    public void statusChanged() {
         hasNewStatus = true;
         updateTask.request();
     }
@@ -371,7 +371,7 @@ final class StatePublisher {
         update();
     }
 
-    void close() {
+    public void close() {
         updateTask.end();
         tickTask.end();
         changes.close();

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Looks up the instances of many tags in sequential batches. */
-record TagHosts(ClientContext runtime, QueryDeadline deadline) {
+public record TagHosts(ClientContext runtime, QueryDeadline deadline) {
 
     /** Splits tags into batches that each fit in one call. */
     static List<List<String>> parts(ClientContext runtime, List<String> tags, int tagsMax) {
@@ -25,7 +25,7 @@ record TagHosts(ClientContext runtime, QueryDeadline deadline) {
         return TagParts.split(tags, partMax, runtime.config().connection().frameBytesMax(), tag -> tag);
     }
 
-    CompletableFuture<TagPeers> fetch(List<String> tags) {
+    public CompletableFuture<TagPeers> fetch(List<String> tags) {
         CompletableFuture<TagPeers> all = CompletableFuture.completedFuture(new TagPeers(Map.of(), false));
         if (tags.isEmpty()) {
             return all;
@@ -55,7 +55,7 @@ record TagHosts(ClientContext runtime, QueryDeadline deadline) {
                 });
     }
 
-    static TagPeers union(TagPeers one, TagPeers other) {
+    public static TagPeers union(TagPeers one, TagPeers other) {
         if (one.instances().isEmpty() && !one.degraded()) {
             return other;
         }

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * heap is needed. That state must select the host, and so must the present one if it has newer facts about the host's provider.
  * {@link HostRetention} decides whether the host stays. Confined to the copy's thread, except where noted.
  */
-final class VanishedProviders {
+public final class VanishedProviders {
     /** The most states in which one search ranks the hosts, besides the newest. */
     private static final int SEARCHES_MAX = 3;
 
@@ -138,7 +138,7 @@ final class VanishedProviders {
     }
 
     /** Returns the hosts that have vanished within a time. Thread-safe. */
-    Stream<InstanceId> within(Duration gracePeriod) {
+    public Stream<InstanceId> within(Duration gracePeriod) {
         return entriesWithin(gracePeriod).map(entry -> entry.host().id());
     }
 
@@ -148,7 +148,7 @@ final class VanishedProviders {
     }
 
     /** Returns the ranking of the vanished hosts, or empty if the selector chooses none of them. Thread-safe. */
-    CompletableFuture<Optional<Inferred>> select(
+    public CompletableFuture<Optional<Inferred>> select(
             SparqlSelector selector, Duration gracePeriod, BooleanSupplier isWanted) {
         if (within(gracePeriod).findAny().isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());

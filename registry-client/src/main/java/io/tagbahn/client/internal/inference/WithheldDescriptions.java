@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * disagree about such a part. A description stays withheld while none of its hosts is up, so this class starts the reasoner again once
  * one is. Confined to the thread of the tags, except where noted.
  */
-final class WithheldDescriptions implements HostWatches.Subscriber {
+public final class WithheldDescriptions implements HostWatches.Subscriber {
 
     private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
@@ -58,7 +58,7 @@ final class WithheldDescriptions implements HostWatches.Subscriber {
     }
 
     /** Makes a copy watch the hosts of withheld descriptions. An index calls {@link #recheck} instead. */
-    void watchWith(HostWatches hostWatches) {
+    public void watchWith(HostWatches hostWatches) {
         watches = Optional.of(hostWatches);
     }
 
@@ -160,7 +160,7 @@ final class WithheldDescriptions implements HostWatches.Subscriber {
     }
 
     /** Queues a run if a withheld description has a host now. */
-    CompletableFuture<Void> recheck() {
+    public CompletableFuture<Void> recheck() {
         if (tags.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -174,7 +174,7 @@ final class WithheldDescriptions implements HostWatches.Subscriber {
                         source.thread());
     }
 
-    void noteLag(Lag lag) {
+    public void noteLag(Lag lag) {
         missingSinceNanos.ifPresent(lag::lacksChange);
         if (!unanswered.isEmpty()) {
             lag.lacksChange(askedNanos);

@@ -71,17 +71,17 @@ import org.jspecify.annotations.Nullable;
  * A node in virtual time that serves the tags, hosts and records of one namespace. A test can hold tags back, as a cluster does
  * whose tags have different homes.
  */
-final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
+public final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
 
     private static final Duration LATENCY = Duration.ofMillis(10);
 
     /** The tags that are in their hosts' records, but have not reached the catalog. */
-    final Set<String> delayed = new HashSet<>();
+    public final Set<String> delayed = new HashSet<>();
 
     /** Whether the node cannot reach the owners of the records, and so lists none. */
-    boolean lacksRecords;
+    public boolean lacksRecords;
 
-    int recordReads;
+    public int recordReads;
 
     /** While this is not done, every position of the catalog has expired, and readers wait for a new one. */
     CompletableFuture<Void> catalogReloaded = CompletableFuture.completedFuture(null);
@@ -90,24 +90,24 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
     boolean offersAdditions;
 
     /** Draws how long a change of one tag takes to reach the catalog, and again how long it takes to reach the tag's hosts. */
-    Supplier<Duration> tagDelays = () -> Duration.ZERO;
+    public Supplier<Duration> tagDelays = () -> Duration.ZERO;
 
     /** The tags that have more hosts than the response to a watch can hold. */
-    Predicate<String> isOversized = tag -> false;
+    public Predicate<String> isOversized = tag -> false;
 
     /** Draw how long a response of the catalog, or of a watch, is on its way. */
     Supplier<Duration> catalogLag = () -> Duration.ZERO;
 
-    Supplier<Duration> watchLag = () -> Duration.ZERO;
+    public Supplier<Duration> watchLag = () -> Duration.ZERO;
 
     /** Sees the tags and the result of each watch's response when it reaches the client. */
-    BiConsumer<List<String>, TagPeers> onWatchResponse = (tags, peers) -> {};
+    public BiConsumer<List<String>, TagPeers> onWatchResponse = (tags, peers) -> {};
 
     /** All tags whose hosts have been asked for. */
-    final Set<String> askedTags = new HashSet<>();
+    public final Set<String> askedTags = new HashSet<>();
 
     /** The ports of the hosts that were deregistered, as opposed to lost. */
-    final Set<Integer> withdrawn = new HashSet<>();
+    public final Set<Integer> withdrawn = new HashSet<>();
 
     private final Map<Integer, InstanceId> lastIds = new HashMap<>();
 
@@ -178,15 +178,15 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
                         status.hasMajority()));
     }
 
-    void register(int port, String... tags) {
+    public void register(int port, String... tags) {
         register("pay", port, tags);
     }
 
-    void register(String service, int port, String... tags) {
+    public void register(String service, int port, String... tags) {
         register(SimulatedClient.instance(service, port), tags);
     }
 
-    void register(Instance instance, String... tags) {
+    public void register(Instance instance, String... tags) {
         int port = instance.port();
         lastIds.put(port, instance.id());
         failing.remove(port);
@@ -216,7 +216,7 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
         failing.add(port);
     }
 
-    void remove(int port) {
+    public void remove(int port) {
         failing.remove(port);
         spread(port, records.remove(port));
     }

@@ -45,27 +45,27 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The inference of one client over an {@link InMemoryNamespace}. The real reasoner runs, but on the test's thread and in virtual time. */
-final class SimulatedInference implements ClientContext {
+public final class SimulatedInference implements ClientContext {
 
     private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
 
-    final SteppedTimer timer = new SteppedTimer();
-    final InMemoryNamespace node = new InMemoryNamespace(timer);
-    final NamespaceTags tags;
+    public final SteppedTimer timer = new SteppedTimer();
+    public final InMemoryNamespace node = new InMemoryNamespace(timer);
+    public final NamespaceTags tags;
     final List<String> warnings = new ArrayList<>();
 
     /** How long each run of the reasoner takes. */
-    Duration runTime = Duration.ofMillis(100);
+    public Duration runTime = Duration.ofMillis(100);
 
     /** How long each query takes that starts from now on. */
-    Duration queryTime = Duration.ofMillis(10);
+    public Duration queryTime = Duration.ofMillis(10);
 
     /** How long each run of the reasoner also waits for a core. */
-    Duration runStall = Duration.ZERO;
+    public Duration runStall = Duration.ZERO;
 
-    int runsStarted;
-    int queriesStarted;
-    TokenSource token = TokenSource.NONE;
+    public int runsStarted;
+    public int queriesStarted;
+    public TokenSource token = TokenSource.NONE;
 
     private final RegistryClientConfig config = RegistryClientConfig.defaults().withFallback(false);
     private final PollingContext polling;
@@ -77,11 +77,11 @@ final class SimulatedInference implements ClientContext {
     private @Nullable RegistryCopy data;
     private CompletableFuture<Void> started = new CompletableFuture<>();
 
-    SimulatedInference(Reasoning reasoning) {
+    public SimulatedInference(Reasoning reasoning) {
         this(reasoning, List.of());
     }
 
-    SimulatedInference(Reasoning reasoning, List<Ontology> documents) {
+    public SimulatedInference(Reasoning reasoning, List<Ontology> documents) {
         SplittableRandom random = new SplittableRandom(1);
         NodePicker picker = new NodePicker(
                 Map.of(node.address(), 0), address -> node, Duration.ZERO, Duration.ofSeconds(1), timer, random);
@@ -129,7 +129,7 @@ final class SimulatedInference implements ClientContext {
     }
 
     /** Follows a query as a copy does, and returns once it has a result or has failed. */
-    LiveQuery follow(HostQuery query) {
+    public LiveQuery follow(HostQuery query) {
         if (data == null) {
             Runnable refresh = () -> queries.forEach(LiveQuery::refreshSoon);
             data = new RegistryCopy(
@@ -156,7 +156,7 @@ final class SimulatedInference implements ClientContext {
     }
 
     /** Follows a selector as a caller does, and returns its last update. */
-    AtomicReference<LiveQuery.Update> watch(SparqlSelector selector) {
+    public AtomicReference<LiveQuery.Update> watch(SparqlSelector selector) {
         AtomicReference<LiveQuery.Update> last = new AtomicReference<>();
         WatchDelivery<LiveQuery.Update> delivery =
                 new WatchDelivery<>(new Callbacks(timer), timer, poll -> Optional.empty(), last::set);
@@ -166,7 +166,7 @@ final class SimulatedInference implements ClientContext {
     }
 
     /** Answers a selector from the state alone. Some query must be followed already. */
-    CompletableFuture<Optional<LiveQuery.Update>> selectOnce(SparqlSelector selector) {
+    public CompletableFuture<Optional<LiveQuery.Update>> selectOnce(SparqlSelector selector) {
         QueryReports reports = new QueryReports(this, ontologies);
         RecentValues recent = new RecentValues(this, reports, reviewed -> new CompletableFuture<>());
         return new NewValues(this, ontologies, Objects.requireNonNull(data), reports, recent)
@@ -174,7 +174,7 @@ final class SimulatedInference implements ClientContext {
     }
 
     /** Answers a selector by following it for a moment. The result is empty if it fails. */
-    Optional<LiveQuery.Update> followBriefly(SparqlSelector selector) {
+    public Optional<LiveQuery.Update> followBriefly(SparqlSelector selector) {
         Optional<LiveQuery.Update> first = Optional.ofNullable(watch(selector).get());
         LiveQuery live = queries.remove(queries.size() - 1);
         live.close();
@@ -182,24 +182,24 @@ final class SimulatedInference implements ClientContext {
         return first.map(update -> new LiveQuery.Update(answer(live), update.ranking(), update.rejected()));
     }
 
-    RegistryIndex newIndex() {
+    public RegistryIndex newIndex() {
         return new RegistryIndex(this, ontologies, tags, newCache());
     }
 
-    <T> T await(CompletableFuture<T> result) {
+    public <T> T await(CompletableFuture<T> result) {
         timer.runUntil(Duration.ofMinutes(1), result::isDone);
         return result.join();
     }
 
     /** Advances the time, and runs a check every 10 ms. */
-    void throughout(Duration time, Runnable check) {
+    public void throughout(Duration time, Runnable check) {
         for (long millis = 0; millis < time.toMillis(); millis += 10) {
             timer.run(Duration.ofMillis(10));
             check.run();
         }
     }
 
-    static SemanticAnswer answer(LiveQuery live) {
+    public static SemanticAnswer answer(LiveQuery live) {
         return live.answer(Optional.empty()).orElseThrow();
     }
 
