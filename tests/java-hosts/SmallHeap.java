@@ -32,7 +32,7 @@ public final class SmallHeap {
 
     private static final Iri LARGE = new Iri("urn:large");
     private static final String SUBCLASS = " <http://www.w3.org/2000/01/rdf-schema#subClassOf> ";
-    private static final Logger MIRROR_LOG = Logger.getLogger("io.tagbahn.client.internal.inference.OntologyMirror");
+    private static final Logger MIRROR_LOG = Logger.getLogger("io.tagbahn.client.internal.inference.mirror.OntologyMirror");
 
     private final List<String> warnings = new CopyOnWriteArrayList<>();
     private final RegistryClient registry;

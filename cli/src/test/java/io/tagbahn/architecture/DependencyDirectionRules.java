@@ -200,6 +200,11 @@ final class DependencyDirectionRules {
                     Set.of("transport", "config")));
 
     @ArchTest
+    static final ArchRule clientInferenceDependsDownwards = downwards(
+            "io.tagbahn.client.internal.inference",
+            List.of(Set.of("copy", "index"), Set.of("selectors", "reports"), Set.of("mirror")));
+
+    @ArchTest
     static final ArchRule semanticsEngineDependsDownwards = downwards(
             "io.tagbahn.semantics.internal",
             List.of(

@@ -2,8 +2,8 @@
 package io.tagbahn.client;
 
 import io.tagbahn.annotation.Internal;
-import io.tagbahn.client.internal.inference.OntologyMirror;
-import io.tagbahn.client.internal.inference.OntologySource;
+import io.tagbahn.client.internal.inference.mirror.OntologyMirror;
+import io.tagbahn.client.internal.inference.mirror.OntologySource;
 import io.tagbahn.client.internal.runtime.ClientRuntime;
 import io.tagbahn.client.internal.runtime.CopyEngine;
 import io.tagbahn.client.internal.runtime.CopyRuntime;

@@ -2,14 +2,14 @@
 package io.tagbahn.client;
 
 import io.tagbahn.annotation.Internal;
-import io.tagbahn.client.internal.inference.Lag;
-import io.tagbahn.client.internal.inference.NamespaceTags;
-import io.tagbahn.client.internal.inference.OntologyMirror;
-import io.tagbahn.client.internal.inference.OntologySource;
-import io.tagbahn.client.internal.inference.OwnerThread;
-import io.tagbahn.client.internal.inference.QueryReports;
-import io.tagbahn.client.internal.inference.QueryReports.Selected;
-import io.tagbahn.client.internal.inference.RegistryIndex;
+import io.tagbahn.client.internal.inference.index.RegistryIndex;
+import io.tagbahn.client.internal.inference.mirror.Lag;
+import io.tagbahn.client.internal.inference.mirror.NamespaceTags;
+import io.tagbahn.client.internal.inference.mirror.OntologyMirror;
+import io.tagbahn.client.internal.inference.mirror.OntologySource;
+import io.tagbahn.client.internal.inference.mirror.OwnerThread;
+import io.tagbahn.client.internal.inference.reports.QueryReports;
+import io.tagbahn.client.internal.inference.reports.QueryReports.Selected;
 import io.tagbahn.client.internal.runtime.ClientRuntime;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.SharedLookups;

@@ -19,7 +19,7 @@ import io.tagbahn.client.calls.CallerConfig;
 import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.client.calls.NoHosts;
 import io.tagbahn.client.calls.SpreadConfig;
-import io.tagbahn.client.internal.inference.QueryCache;
+import io.tagbahn.client.internal.inference.copy.QueryCache;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.ReasoningLimits;

@@ -3,7 +3,7 @@ package io.tagbahn.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.client.internal.inference.CatalogMirror;
+import io.tagbahn.client.internal.inference.mirror.CatalogMirror;
 import io.tagbahn.client.internal.transport.Callbacks;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.LookupQuery;

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.calls.Caller;
-import io.tagbahn.client.internal.inference.OntologyMirror;
+import io.tagbahn.client.internal.inference.mirror.OntologyMirror;
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.ChangeOptions;

@@ -2,25 +2,13 @@
 /**
  * Inference in the client: copies of the tags and ontologies, reasoner runs, and matching. Not for use by applications.
  *
- * <p>Data flows through the package in this order:
+ * <p>Each subpackage has one job, and names the classes to read first. A package uses only those that are listed after it:
  *
  * <ol>
- *   <li><b>Input.</b> {@link CatalogMirror} reads the entries of one namespace, and then their changes. An
- *       {@link OntologySource} supplies the ontologies; {@link OntologyMirror} is the one that follows the registry's.
- *   <li><b>Conclusions.</b> {@link NamespaceTags} indexes the entries under the ontologies. If a reasoner reads the tags,
- *       {@code ReasonerRuns} runs it in the background, and the index moves to its conclusions when the run ends.
- *       For a selector, the run also keeps its graph, in which {@code SelectorRuns} finds the providers that name the tags.
- *       {@code FactDemand} decides which facts a run reads for the selectors.
- *   <li><b>Hosts, for an index.</b> For each lookup, {@link RegistryIndex} tries one namespace after another. In each,
- *       {@code NamespaceIndex} refreshes the mirror, finds the {@code Matches}, and lets {@code TagHosts} fetch their hosts.
- *   <li><b>Hosts, for a copy.</b> {@link RegistryCopy} has a {@code NamespaceCopy} for each namespace, with one
- *       {@code FollowedConcept} of tags for each query by concept. {@code HostWatches} follows the hosts of those tags, and
- *       {@code ConceptHosts} ranks them. {@link LiveQuery} publishes the result to lookups and callers.
- *   <li><b>Hosts, for the selectors of a copy.</b> All selectors of a namespace read one immutable {@code ProviderState}, which
- *       {@code StatePublisher} publishes. {@code ProviderScan} joins a query's providers with its hosts, and yields a
- *       {@code ProviderRanking}. {@link NewValues} does that once, and a {@code FollowedSelector} does it for each new state.
- *   <li><b>Marks and reports.</b> {@link Lag} marks an answer that lacks a known change. {@link QueryReports} tells the
- *       registry what the client asks and selects.
+ *   <li>{@code copy} answers the queries of a {@code SemanticCopy}, and {@code index} those of a {@code SemanticIndex}.
+ *   <li>{@code selectors} joins a selector's providers with their hosts. {@code reports} tells the registry what the
+ *       client asks and selects.
+ *   <li>{@code mirror} follows the ontologies, the tags and the hosts, and runs the reasoner.
  * </ol>
  *
  * <h2>How a change reaches a call</h2>
@@ -49,7 +37,7 @@
  * <p>These threads do the work:
  *
  * <ul>
- *   <li>The {@link OwnerThread} changes the index, the selections and the watches, and never waits. Each copy has its own,
+ *   <li>The {@code OwnerThread} changes the index, the selections and the watches, and never waits. Each copy has its own,
  *       {@code tagbahn-client-copy}, and the indexes of a client share {@code tagbahn-client-inference}. The classes
  *       that are confined to it assert that. Other threads read only immutable results.
  *   <li>{@code tagbahn-client-io} and {@code tagbahn-client-timer} drive the mirrors and polls, and hand their results

@@ -3,7 +3,7 @@ package io.tagbahn.client.internal.runtime;
 
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.internal.hosts.Ranking;
-import io.tagbahn.client.internal.inference.LiveQuery;
+import io.tagbahn.client.internal.inference.copy.LiveQuery;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.HostQuery;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.runtime;
 
-import io.tagbahn.client.internal.inference.OntologyMirror;
+import io.tagbahn.client.internal.inference.mirror.OntologyMirror;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.semantics.Reasoning;

@@ -9,7 +9,7 @@ import io.tagbahn.client.internal.cache.DiscoveryCacheFile;
 import io.tagbahn.client.internal.cache.DiscoveryCacheWriter;
 import io.tagbahn.client.internal.cache.MissingHosts;
 import io.tagbahn.client.internal.hosts.RefusedHosts;
-import io.tagbahn.client.internal.inference.LookupQueue;
+import io.tagbahn.client.internal.inference.index.LookupQueue;
 import io.tagbahn.client.internal.transport.ClientCounters;
 import io.tagbahn.client.internal.transport.HostBudget;
 import io.tagbahn.client.internal.transport.NodeListRefresher;

@@ -5,7 +5,7 @@ import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.WatchListener;
 import io.tagbahn.client.internal.hosts.HostRetention;
 import io.tagbahn.client.internal.hosts.Ranking;
-import io.tagbahn.client.internal.inference.LiveQuery;
+import io.tagbahn.client.internal.inference.copy.LiveQuery;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.WatchUpdate;
 import io.tagbahn.client.internal.watches.RetainingObserver;

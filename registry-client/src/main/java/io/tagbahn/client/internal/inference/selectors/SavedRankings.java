@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference.selectors;
+
+import io.tagbahn.client.ProviderRow;
+import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.SemanticMatch;
+import io.tagbahn.client.internal.hosts.Ranking;
+import io.tagbahn.client.internal.inference.mirror.Inferred;
+import io.tagbahn.client.internal.inference.mirror.ProviderRanking;
+import io.tagbahn.client.internal.inference.mirror.ProviderRanking.Place;
+import io.tagbahn.client.internal.transport.LookupQuery;
+import io.tagbahn.client.internal.transport.SemanticAnswers;
+import io.tagbahn.client.internal.watches.ClientContext;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.SparqlSelector;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Keeps the rankings of selectors in the cache file, which can hold only answers. There, the distance of a match is its tier, which
+ * is 0 for the selected hosts, and its explanation is its provider.
+ */
+public final class SavedRankings {
+
+    private SavedRankings() {}
+
+    /** Releases without backups never ask for this key, and so cannot mistake the backups for selected hosts. */
+    private static LookupQuery.Semantic keyBeside(LookupQuery.Semantic selection) {
+        return new LookupQuery.Semantic(selection.query().explained(), selection.near(), selection.inference());
+    }
+
+    public static void save(ClientContext client, LookupQuery.Semantic key, SparqlSelector selector, Inferred found) {
+        if (!ProviderRanking.hasLimit(selector) || client.config().kept().file().isEmpty()) {
+            return;
+        }
+        List<List<Place>> tiers = found.ranking().orElseThrow().tiers(selector);
+        List<SemanticMatch> matches = new ArrayList<>();
+        for (int tier = 0; tier < tiers.size(); tier++) {
+            for (Place place : tiers.get(tier)) {
+                for (SemanticMatch match : place.matches()) {
+                    matches.add(new SemanticMatch(
+                            match.tag(),
+                            match.degree(),
+                            tier,
+                            List.of(place.provider()),
+                            match.instances(),
+                            match.row()));
+                }
+            }
+        }
+        client.save(keyBeside(key), SemanticAnswers.withMatches(found.examined(), matches), Duration.ZERO);
+    }
+
+    /** @param selected the saved answer, which an index may have replaced since the ranking was saved */
+    public static Ranking load(
+            ClientContext client, LookupQuery.Semantic key, SparqlSelector selector, SemanticAnswer selected) {
+        Set<InstanceId> placed = SemanticAnswers.ids(selected);
+        Map<InstanceId, String> providers = new HashMap<>();
+        Map<Integer, List<Instance>> backups = new TreeMap<>();
+        List<SemanticMatch> matches = client.cached(keyBeside(key))
+                .map(saved -> withValues(saved.result(), selector).matches())
+                .orElse(List.of());
+        for (SemanticMatch match : matches) {
+            for (Instance host : match.instances()) {
+                providers.putIfAbsent(host.id(), match.explanation().get(0));
+                if (match.distance() > 0 && placed.add(host.id())) {
+                    backups.computeIfAbsent(match.distance(), first -> new ArrayList<>())
+                            .add(host);
+                }
+            }
+        }
+        return new Ranking(selector.limit(), providers, List.copyOf(backups.values()))
+                .withRowsOf(withValues(selected, selector).matches())
+                .withRowsOf(matches);
+    }
+
+    /** Puts a selector's own values, which the file never has, into the rows of an answer that may come from there. */
+    public static SemanticAnswer withValues(SemanticAnswer answer, HostQuery query) {
+        if (!(query instanceof SparqlSelector selector)) {
+            return answer;
+        }
+        return SemanticAnswers.withMatches(
+                answer,
+                answer.matches().stream()
+                        .map(match -> new SemanticMatch(
+                                match.tag(),
+                                match.degree(),
+                                match.distance(),
+                                match.explanation(),
+                                match.instances(),
+                                ProviderRow.of(match.row()::terms, selector)))
+                        .toList());
+    }
+}
