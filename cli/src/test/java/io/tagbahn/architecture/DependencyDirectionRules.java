@@ -77,6 +77,7 @@ import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.server.cluster.ClusterConfig;
+import io.tagbahn.server.edge.WireQueries;
 import io.tagbahn.server.health.probe.Prober;
 import io.tagbahn.server.node.InvalidConfig;
 import io.tagbahn.server.node.ListenAddress;
@@ -148,6 +149,7 @@ final class DependencyDirectionRules {
     static final ArchRule generatedTypesStayAtTheWire = noClasses()
             .that()
             .resideOutsideOfPackages(THRIFT, WIRE, THRIFT_EDGE, PEER_EDGE, TCHANNEL, BENCH)
+            .and(not(type(WireQueries.class)))
             .and()
             .haveNameNotMatching(CLIENT_WIRE)
             .should()
@@ -165,12 +167,12 @@ final class DependencyDirectionRules {
             .resideInAPackage("org.apache.thrift..");
 
     @ArchTest
-    static final ArchRule wireAndRpcKnowNeitherSide = noClasses()
+    static final ArchRule wireAndRpcKnowNeitherSemanticsNorEitherSide = noClasses()
             .that()
             .resideInAnyPackage(THRIFT, WIRE, RPC, NET, CONCURRENT)
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(SERVER, CLIENT, BENCH, CLI);
+            .resideInAnyPackage(SEMANTICS, SERVER, CLIENT, BENCH, CLI);
 
     @ArchTest
     static final ArchRule clientDoesNotKnowTheServer = noClasses()

@@ -5,24 +5,14 @@ import io.tagbahn.model.CallerList;
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.model.ServiceName;
-import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.internal.description.JudgedDescriptions;
-import io.tagbahn.semantics.internal.description.ReportedPatterns;
-import io.tagbahn.semantics.internal.selection.SelectionReport;
 import io.tagbahn.thrift.CallerInfo;
 import io.tagbahn.thrift.CallersResult;
-import io.tagbahn.thrift.ReportSelectionQuery;
-import io.tagbahn.thrift.ReportedSelection;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Maps the listing of callers, and their reports, to and from the Thrift types. */
+/** Maps the listing of callers to and from the Thrift types. */
 public final class WireCallers {
 
     private WireCallers() {}
@@ -102,67 +92,5 @@ public final class WireCallers {
                 wire.isMonitor(),
                 wire.isInfers(),
                 List.of());
-    }
-
-    public static ReportedSelection toWire(SelectionReport report) {
-        SelectionReport.Question question = report.question();
-        ReportedSelection wire = new ReportedSelection(
-                        question.id(),
-                        question.valuesId(),
-                        question.text(),
-                        question.values(),
-                        report.tags(),
-                        report.terms(),
-                        report.judged().words())
-                .setSemantic(question.concept().map(WireSemantics::toWire).orElse(null));
-        ReportedPatterns patterns = report.patterns();
-        return patterns.equals(ReportedPatterns.UNKNOWN)
-                ? wire
-                : wire.setPatterns(patterns.alternatives()).setPatternsComplete(patterns.isComplete());
-    }
-
-    /** Reads a report from a client, a peer or the disk, and drops the values that a node must not keep. */
-    public static SelectionReport fromWire(ReportedSelection wire) {
-        Optional<MatchQuery> concept = Optional.ofNullable(wire.getSemantic()).map(WireSemantics::fromWire);
-        var question = new SelectionReport.Question(
-                wire.getQuestionId(), wire.getValuesId(), wire.getQuestion(), wire.getBoundValues(), concept);
-        SelectionReport report = new SelectionReport(
-                question,
-                wire.getTags(),
-                wire.getTerms(),
-                new JudgedDescriptions(wire.getJudged()),
-                wire.isSetPatterns()
-                        ? new ReportedPatterns(wire.getPatterns(), wire.isPatternsComplete())
-                        : ReportedPatterns.UNKNOWN);
-        try {
-            report.asLookup(); // the record of callers is saved with it
-        } catch (InvalidArgument | InvalidServiceName e) {
-            throw new InvalidArgument("tags", "has an invalid tag: " + e.getMessage());
-        }
-        return report.withNamesOnly();
-    }
-
-    public static ReportSelectionQuery toWire(SelectionReport.Delivery delivery) {
-        List<String> services =
-                delivery.services().stream().map(ServiceName::value).toList();
-        ReportSelectionQuery wire = new ReportSelectionQuery(toWire(delivery.report()), services);
-        delivery.atMillis().ifPresent(wire::setAtMillis);
-        return wire.setIdleMillis(delivery.idle().toMillis());
-    }
-
-    public static SelectionReport.Delivery fromWire(ReportSelectionQuery wire) {
-        return new SelectionReport.Delivery(
-                fromWire(wire.getSelection()),
-                wire.getServices().stream().map(WireCallers::service).toList(),
-                Duration.ofMillis(wire.getIdleMillis()),
-                wire.isSetAtMillis() ? OptionalLong.of(wire.getAtMillis()) : OptionalLong.empty());
-    }
-
-    private static ServiceName service(String name) {
-        try {
-            return new ServiceName(name);
-        } catch (InvalidServiceName e) {
-            throw new InvalidArgument("services", "has an invalid name: " + e.getMessage());
-        }
     }
 }

@@ -2,47 +2,26 @@
 package io.tagbahn.wire;
 
 import io.tagbahn.model.Degree;
-import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.MatchMode;
-import io.tagbahn.model.TagPattern;
-import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.thrift.SemanticMatch;
 import io.tagbahn.thrift.SemanticQuery;
 import io.tagbahn.thrift.ServicePeer;
 import java.util.List;
 import java.util.Optional;
 
-/** Maps semantic queries and matches to and from their Thrift types. */
+/** Maps the modes, degrees and matches of semantic queries to and from their Thrift types. */
 public final class WireSemantics {
 
     private WireSemantics() {}
-
-    public static SemanticQuery toWire(MatchQuery query) {
-        return new SemanticQuery(query.pattern().spelling())
-                .setMode(toWire(query.mode()))
-                .setExplain(query.explain())
-                .setLimit(query.limit())
-                .setSubjects(query.subjects());
-    }
-
-    /** @throws InvalidArgument if the pattern is invalid or the limit is out of range */
-    public static MatchQuery fromWire(SemanticQuery wire) {
-        return new MatchQuery(
-                TagPattern.parseQuery(wire.getPattern()),
-                wire.isSetMode() ? fromWire(wire.getMode()) : MatchMode.SPECIALISE,
-                wire.isSetSubjects() && wire.isSubjects(),
-                wire.isSetExplain() && wire.isExplain(),
-                wire.isSetLimit() ? wire.getLimit() : MatchQuery.LIMIT_DEFAULT);
-    }
 
     /** Returns the locality by which the query sorts instances, if any. */
     public static Optional<Locality> near(SemanticQuery wire) {
         return wire.isSetNear() ? Optional.of(WireInstance.fromWire(wire.getNear())) : Optional.empty();
     }
 
-    static io.tagbahn.thrift.MatchMode toWire(MatchMode mode) {
+    public static io.tagbahn.thrift.MatchMode toWire(MatchMode mode) {
         return switch (mode) {
             case SPECIALISE -> io.tagbahn.thrift.MatchMode.SPECIALISE;
             case COVER -> io.tagbahn.thrift.MatchMode.COVER;
@@ -50,7 +29,7 @@ public final class WireSemantics {
         };
     }
 
-    static MatchMode fromWire(io.tagbahn.thrift.MatchMode wire) {
+    public static MatchMode fromWire(io.tagbahn.thrift.MatchMode wire) {
         return switch (wire) {
             case SPECIALISE -> MatchMode.SPECIALISE;
             case COVER -> MatchMode.COVER;

@@ -9,6 +9,7 @@ import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.ScopedQuery;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.transport.ThriftNode;
+import io.tagbahn.client.internal.transport.ThriftQueries;
 import io.tagbahn.client.internal.transport.ThriftSemantics;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Match;
@@ -285,7 +286,7 @@ public final class ThriftCacheCodec {
                 SemanticAnswer result = ThriftSemantics.fromWire(part(in, new SemanticResult()));
                 Optional<String> inference = kind == INFERRED ? Optional.of(in.readUTF()) : Optional.empty();
                 var query = new LookupQuery.Semantic(
-                        WireSemantics.fromWire(request), WireSemantics.near(request), inference);
+                        ThriftQueries.fromWire(request), WireSemantics.near(request), inference);
                 List<SemanticMatch> matches =
                         result.matches().stream().map(SavedRows::restore).toList();
                 yield new CachedResult<>(query, SemanticAnswers.withMatches(result, matches), age);

@@ -26,7 +26,6 @@ import io.tagbahn.wire.WireContext;
 import io.tagbahn.wire.WireInstance;
 import io.tagbahn.wire.WireInstanceChange;
 import io.tagbahn.wire.WireInventory;
-import io.tagbahn.wire.WireLookup;
 import io.tagbahn.wire.WireOverrides;
 import java.time.Duration;
 import java.util.List;
@@ -138,7 +137,7 @@ record ThriftInventory(ThriftChannel channel, boolean ignoresIsolation) implemen
     @Override
     public CompletionStage<Long> report(SelectionReport.Delivery delivery, CallContext context) {
         var arguments = new Discovery.reportSelection_args(
-                WireCallers.toWire(delivery).setContext(WireContext.toWire(context)));
+                ThriftQueries.toWire(delivery).setContext(WireContext.toWire(context)));
         return channel.call("reportSelection", arguments, Discovery.reportSelection_result::new, context)
                 .thenApply(result -> ThriftNode.valueOf(result, result.getSuccess()));
     }
@@ -146,7 +145,7 @@ record ThriftInventory(ThriftChannel channel, boolean ignoresIsolation) implemen
     @Override
     public CompletionStage<List<String>> explain(Lookup lookup, Optional<ServiceName> service, CallContext context) {
         var arguments =
-                new Discovery.explain_args(WireLookup.toWire(lookup, service).setContext(WireContext.toWire(context)));
+                new Discovery.explain_args(ThriftQueries.toWire(lookup, service).setContext(WireContext.toWire(context)));
         return channel.call("explain", arguments, Discovery.explain_result::new, context)
                 .thenApply(result -> List.copyOf(ThriftNode.valueOf(result, result.getSuccess())));
     }

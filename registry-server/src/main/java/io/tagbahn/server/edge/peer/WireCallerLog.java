@@ -18,6 +18,7 @@ import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.RedactedQuery;
 import io.tagbahn.server.callers.RowSelection;
+import io.tagbahn.server.edge.WireQueries;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.thrift.peer.LookupConsulFilter;
 import io.tagbahn.thrift.peer.LookupFilter;
@@ -26,9 +27,7 @@ import io.tagbahn.thrift.peer.LookupPart;
 import io.tagbahn.thrift.peer.LookupQuestion;
 import io.tagbahn.thrift.peer.LookupRow;
 import io.tagbahn.thrift.peer.LookupRows;
-import io.tagbahn.wire.WireCallers;
 import io.tagbahn.wire.WireQuery;
-import io.tagbahn.wire.WireSemantics;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -229,7 +228,7 @@ public final class WireCallerLog {
     private static LookupQuestion toWire(RecordedQuery query) {
         if (query instanceof RecordedQuery.Inferred inferred) {
             return toWire(inferred.asLookup())
-                    .setSelection(WireCallers.toWire(inferred.report()))
+                    .setSelection(WireQueries.toWire(inferred.report()))
                     .setSelectedMillis(inferred.atMillis());
         }
         if (query instanceof RecordedQuery.AtPort named) {
@@ -248,7 +247,7 @@ public final class WireCallerLog {
             case RecordedQuery.Everything listing -> wire.setKind(listing.withConcepts() ? CONCEPTS : EVERYTHING);
             case RecordedQuery.Service service -> wire.setKind(service.anyCase() ? FOLDED_SERVICE : SERVICE);
             case RecordedQuery.Semantic semantic ->
-                wire.setKind(SEMANTIC).setNames(List.of()).setSemantic(WireSemantics.toWire(semantic.query()));
+                wire.setKind(SEMANTIC).setNames(List.of()).setSemantic(WireQueries.toWire(semantic.query()));
             case RecordedQuery.ConsulName consul -> {
                 consul.filter()
                         .filter(filter -> !filter.equals(ConsulFilter.NONE))
@@ -273,7 +272,7 @@ public final class WireCallerLog {
 
     private static RecordedQuery fromWire(LookupQuestion wire) {
         if (wire.isSetSelection()) {
-            return new RecordedQuery.Inferred(WireCallers.fromWire(wire.getSelection()), wire.getSelectedMillis());
+            return new RecordedQuery.Inferred(WireQueries.fromWire(wire.getSelection()), wire.getSelectedMillis());
         }
         return wire.isSetPort() ? new RecordedQuery.AtPort(base(wire), wire.getPort()) : base(wire);
     }
@@ -284,7 +283,7 @@ public final class WireCallerLog {
             return new RecordedQuery.Compound(WireQuery.fromWire(wire.getQuery()));
         }
         if (kind.equals(SEMANTIC) && wire.isSetSemantic()) {
-            return new RecordedQuery.Semantic(WireSemantics.fromWire(wire.getSemantic()), selector(wire));
+            return new RecordedQuery.Semantic(WireQueries.fromWire(wire.getSemantic()), selector(wire));
         }
         return switch (kind) {
             case EVERYTHING -> RecordedQuery.Everything.INSTANCES;

@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.peer;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.server.edge.WireQueries;
 import io.tagbahn.server.protocol.MatchRequest;
 import io.tagbahn.server.protocol.MatchResponse;
 import io.tagbahn.server.protocol.OntologyVersion;
@@ -34,11 +35,11 @@ final class WireMatch {
 
     static io.tagbahn.thrift.peer.MatchQuestion toWire(MatchRequest request) {
         return new io.tagbahn.thrift.peer.MatchQuestion(
-                WireSemantics.toWire(request.query()), request.ontologyVersion());
+                WireQueries.toWire(request.query()), request.ontologyVersion());
     }
 
     static MatchRequest fromWire(Namespace namespace, io.tagbahn.thrift.peer.MatchQuestion wire) {
-        return new MatchRequest(namespace, WireSemantics.fromWire(wire.getQuery()), wire.getOntologyVersion(), false);
+        return new MatchRequest(namespace, WireQueries.fromWire(wire.getQuery()), wire.getOntologyVersion(), false);
     }
 
     static io.tagbahn.thrift.peer.Matched toWire(MatchResponse<InstanceView> response) {

@@ -6,6 +6,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
+import io.tagbahn.server.edge.WireQueries;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.watch.OpenWatch;
@@ -13,7 +14,6 @@ import io.tagbahn.server.watch.WatchPeer;
 import io.tagbahn.server.watch.WatchTarget;
 import io.tagbahn.thrift.peer.OpenWatches;
 import io.tagbahn.wire.WireQuery;
-import io.tagbahn.wire.WireSemantics;
 import java.util.List;
 import java.util.Map;
 
@@ -40,7 +40,7 @@ final class WireWatches {
                     .setSince(query.since().version());
         }
         if (watch.target() instanceof WatchTarget.Semantic semantic) {
-            return wire.setTarget(io.tagbahn.thrift.WatchTarget.semantic(WireSemantics.toWire(semantic.query())))
+            return wire.setTarget(io.tagbahn.thrift.WatchTarget.semantic(WireQueries.toWire(semantic.query())))
                     .setConditions(semantic.selector().where().conditions())
                     .setTags(semantic.selector().tags().stream()
                             .map(Tag::spelling)
@@ -80,7 +80,7 @@ final class WireWatches {
             Selector selector =
                     new Selector(where, wire.getTags().stream().map(Tag::parse).toList());
             return new WatchTarget.Semantic(
-                    WireSemantics.fromWire(target.getSemantic()), selector, Visibility.ALL, since);
+                    WireQueries.fromWire(target.getSemantic()), selector, Visibility.ALL, since);
         }
         if (target.isSetServiceTags()) {
             return new WatchTarget.Entries(target.getServiceTags(), where, Visibility.ALL);

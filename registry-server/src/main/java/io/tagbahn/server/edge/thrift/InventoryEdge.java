@@ -13,6 +13,7 @@ import io.tagbahn.model.Where;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.edge.ThriftMethods;
+import io.tagbahn.server.edge.WireQueries;
 import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.listing.RegistrationsPage;
 import io.tagbahn.server.protocol.IsolationMarking;
@@ -27,7 +28,6 @@ import io.tagbahn.wire.WireInstance;
 import io.tagbahn.wire.WireInventory;
 import io.tagbahn.wire.WireOverrides;
 import io.tagbahn.wire.WireQuery;
-import io.tagbahn.wire.WireSemantics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,7 +98,7 @@ final class InventoryEdge {
                 Discovery.reportSelection_result::new,
                 Discovery.reportSelection_result::setSuccess,
                 (arguments, call) -> callers.report(
-                        WireCallers.fromWire(arguments.getQuery()),
+                        WireQueries.fromWire(arguments.getQuery()),
                         admission.admit(arguments.getQuery().getContext(), call)));
         return service.build();
     }
@@ -167,7 +167,7 @@ final class InventoryEdge {
                     .toList();
             return new RecordedQuery.Entries(entries, Where.NONE);
         } else if (target.isSetSemantic()) {
-            return new RecordedQuery.Semantic(WireSemantics.fromWire(target.getSemantic()), Selector.NONE);
+            return new RecordedQuery.Semantic(WireQueries.fromWire(target.getSemantic()), Selector.NONE);
         } else if (target.isSetQuery()) {
             return new RecordedQuery.Compound(WireQuery.fromWire(target.getQuery()));
         }

@@ -11,6 +11,7 @@ import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.edge.ThriftMethods;
+import io.tagbahn.server.edge.WireQueries;
 import io.tagbahn.server.service.lookup.QueryService;
 import io.tagbahn.server.service.lookup.SemanticDiscoverResult;
 import io.tagbahn.server.service.ontology.ChangeResult;
@@ -149,7 +150,7 @@ final class SemanticEdge {
     }
 
     private CompletionStage<SemanticResult> semanticDiscover(SemanticQuery wire, RpcCall call) {
-        MatchQuery query = WireSemantics.fromWire(wire);
+        MatchQuery query = WireQueries.fromWire(wire);
         return queries.matches(query, Selector.NONE, WireSemantics.near(wire), admit(wire.getContext(), call))
                 .thenApply(found -> toWire(found, query.explain()));
     }

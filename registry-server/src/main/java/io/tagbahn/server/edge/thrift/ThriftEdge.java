@@ -10,6 +10,7 @@ import io.tagbahn.rpc.PingPace;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.edge.ThriftMethods;
+import io.tagbahn.server.edge.WireQueries;
 import io.tagbahn.server.service.Services;
 import io.tagbahn.server.service.lookup.DiscoverResult;
 import io.tagbahn.server.service.lookup.DiscoveryService;
@@ -36,7 +37,6 @@ import io.tagbahn.wire.WireDiscovery;
 import io.tagbahn.wire.WireInstance;
 import io.tagbahn.wire.WireInstanceChange;
 import io.tagbahn.wire.WireLease;
-import io.tagbahn.wire.WireLookup;
 import io.tagbahn.wire.WireQuery;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -175,8 +175,8 @@ public final class ThriftEdge {
                 Discovery.explain_result::new,
                 Discovery.explain_result::setSuccess,
                 (arguments, call) -> explanations.explain(
-                        WireLookup.lookup(arguments.getQuery()),
-                        WireLookup.service(arguments.getQuery()),
+                        WireQueries.lookup(arguments.getQuery()),
+                        WireQueries.service(arguments.getQuery()),
                         admit(arguments.getQuery().getContext(), call)));
         service.method(
                 "serviceNames",

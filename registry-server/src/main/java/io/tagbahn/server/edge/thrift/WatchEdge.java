@@ -8,6 +8,7 @@ import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.edge.ThriftMethods;
+import io.tagbahn.server.edge.WireQueries;
 import io.tagbahn.server.service.lookup.WatchService;
 import io.tagbahn.server.watch.Delta;
 import io.tagbahn.thrift.CatalogQuery;
@@ -78,7 +79,7 @@ final class WatchEdge {
             SemanticQuery semantic = query.getTarget().getSemantic();
             MatchQuery matchQuery;
             try {
-                matchQuery = WireSemantics.fromWire(semantic);
+                matchQuery = WireQueries.fromWire(semantic);
             } catch (InvalidArgument e) {
                 throw e.within("target.semantic");
             }

@@ -24,10 +24,10 @@ import io.tagbahn.server.callers.Ledger;
 import io.tagbahn.server.callers.LookupOutcome;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
+import io.tagbahn.server.edge.WireQueries;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.thrift.ReportSelectionQuery;
 import io.tagbahn.thrift.ReportedSelection;
-import io.tagbahn.wire.WireCallers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Collections;
@@ -142,7 +142,7 @@ final class WireCallerLogTest {
         ReportSelectionQuery wire = new ReportSelectionQuery(
                 new ReportedSelection(1, 1, "fast", "", List.of(), List.of(), List.of()), List.of());
         damage.accept(wire);
-        assertThatThrownBy(() -> WireCallers.fromWire(wire))
+        assertThatThrownBy(() -> WireQueries.fromWire(wire))
                 .isInstanceOfSatisfying(
                         InvalidArgument.class,
                         error -> assertThat(error.field()).isEqualTo(field));
