@@ -249,8 +249,7 @@ public final class TermClosure implements ClassHierarchy {
      * Like {@link #of(Collection, OntologyScope)}, for the first closure of a node. Its successors share the history.
      */
     public static TermClosure of(Collection<Ontology> ontologies, OntologyScope scope, ConceptHistory history) {
-        TermClosure closure =
-                new TermClosure(ontologies, scope, Derivation.NONE, List.of(), Optional.empty(), history);
+        TermClosure closure = new TermClosure(ontologies, scope, Derivation.NONE, List.of(), Optional.empty(), history);
         closure.suggester(); // now, so that no request to a node waits for it
         return closure;
     }
@@ -259,8 +258,7 @@ public final class TermClosure implements ClassHierarchy {
      * Compiles the closure that succeeds this one, with the same scope and history.
      */
     public TermClosure successor(Collection<Ontology> ontologies) {
-        TermClosure next =
-                new TermClosure(ontologies, scope, Derivation.NONE, List.of(), Optional.empty(), history);
+        TermClosure next = new TermClosure(ontologies, scope, Derivation.NONE, List.of(), Optional.empty(), history);
         next.suggester = suggester()
                 .changed(
                         next.mentioned::contains,
@@ -271,8 +269,7 @@ public final class TermClosure implements ClassHierarchy {
     }
 
     /** Adds the axioms that a reasoner derived from the ontologies. They do not change the {@link #version}. */
-    public static TermClosure withDerived(
-            Collection<Ontology> ontologies, OntologyScope scope, Derivation derived) {
+    public static TermClosure withDerived(Collection<Ontology> ontologies, OntologyScope scope, Derivation derived) {
         return new TermClosure(ontologies, scope, derived, List.of(), Optional.empty(), new ConceptHistory());
     }
 

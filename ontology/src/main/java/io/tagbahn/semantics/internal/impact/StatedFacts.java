@@ -349,7 +349,8 @@ public final class StatedFacts {
                                     pattern -> valueOf.apply(pattern.object()).isEmpty()));
             List<StatedFact> rest = new ArrayList<>(patterns);
             rest.remove(next);
-            for (StatedFact fact : find(valueOf.apply(next.subject()), next.predicate(), valueOf.apply(next.object()))) {
+            for (StatedFact fact :
+                    find(valueOf.apply(next.subject()), next.predicate(), valueOf.apply(next.object()))) {
                 if (++steps > STEPS_MAX) {
                     return;
                 }

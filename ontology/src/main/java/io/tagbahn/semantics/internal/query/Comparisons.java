@@ -273,7 +273,8 @@ final class Comparisons {
 
         private boolean judge(@Nullable Node provider) {
             boolean isNamed = provider != null && seesProvider && !values.contains(SelectorVariables.PROVIDER);
-            Binding named = isNamed ? BindingFactory.binding(SelectorVariables.PROVIDER, provider) : BindingFactory.empty();
+            Binding named =
+                    isNamed ? BindingFactory.binding(SelectorVariables.PROVIDER, provider) : BindingFactory.empty();
             return meter.watcher.judge(verdict, named, environment);
         }
 

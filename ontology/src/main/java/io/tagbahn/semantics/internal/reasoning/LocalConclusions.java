@@ -122,8 +122,7 @@ final class LocalConclusions {
                 ruleTerms);
         Derivation derivation = run.derivation();
         TermClosure closure = reasoner.compile(
-                new Derivation(
-                        batch.sharedDerived, derivation.diagnostics(), derivation.concludedPredicates()),
+                new Derivation(batch.sharedDerived, derivation.diagnostics(), derivation.concludedPredicates()),
                 batch.sharedTypes,
                 new TagFacts(batch.sharedFacts, PersistentMap.empty(), List.of()));
         this.size = reasoner.graphs().stream().mapToLong(Graph::size).sum()

@@ -62,7 +62,8 @@ public final class FactGraph {
      *
      * @param descriptions the generated IRIs of those that it has read
      */
-    public record Contents(Graph graph, PersistentMap<String, String> descriptions, Versions versions, OwnStatements own) {}
+    public record Contents(
+            Graph graph, PersistentMap<String, String> descriptions, Versions versions, OwnStatements own) {}
 
     private final Contents contents;
     private final Graph graph;

@@ -83,8 +83,7 @@ final class TermChecks {
         this.ruleTerms = premises.ruleTerms();
         this.synonyms = premises.synonyms();
         this.patternKinds = new PatternKinds(graph, synonyms);
-        this.equivalences =
-                premises.isRdfs() ? Optional.empty() : Optional.of(new IgnoredEquivalences(graph, closure));
+        this.equivalences = premises.isRdfs() ? Optional.empty() : Optional.of(new IgnoredEquivalences(graph, closure));
     }
 
     void inherit(TermChecks earlier, List<Triple> added) {

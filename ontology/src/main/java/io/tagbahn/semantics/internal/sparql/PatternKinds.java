@@ -101,13 +101,19 @@ public final class PatternKinds {
      * @param format writes a term as the query would
      * @param names returns the graph's name for a term of the query
      */
-    public void check(List<Triple> patterns, Function<Node, String> format, Binding values, UnaryOperator<Node> names, Consumer<Diagnostic> warnings) {
-        values.forEach(
-                (variable, value) -> mismatchOf(patterns, format, variable, value, names).ifPresent(warnings));
+    public void check(
+            List<Triple> patterns,
+            Function<Node, String> format,
+            Binding values,
+            UnaryOperator<Node> names,
+            Consumer<Diagnostic> warnings) {
+        values.forEach((variable, value) ->
+                mismatchOf(patterns, format, variable, value, names).ifPresent(warnings));
     }
 
     /** A variable may be in several patterns, as in a union, so that one of them matches whatever its kind. */
-    private Optional<Diagnostic> mismatchOf(List<Triple> patterns, Function<Node, String> format, Var variable, Node value, UnaryOperator<Node> names) {
+    private Optional<Diagnostic> mismatchOf(
+            List<Triple> patterns, Function<Node, String> format, Var variable, Node value, UnaryOperator<Node> names) {
         Optional<Diagnostic> mismatch = Optional.empty();
         for (Triple pattern : patterns) {
             if (pattern.getObject().equals(variable) && pattern.getPredicate().isURI()) {

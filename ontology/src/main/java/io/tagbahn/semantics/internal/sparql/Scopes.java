@@ -78,7 +78,8 @@ public final class Scopes {
      * @param sensitive those whose value in an input row would change the operation's meaning
      * @param isLinear whether it handles each input row by itself, with lookups in the graph
      */
-    public record Scope(Variables certain, Variables possible, Variables mentioned, Variables sensitive, boolean isLinear) {
+    public record Scope(
+            Variables certain, Variables possible, Variables mentioned, Variables sensitive, boolean isLinear) {
 
         /** Returns whether running the operation on rows with these variables is the same as joining it with them. */
         boolean accepts(Variables input) {

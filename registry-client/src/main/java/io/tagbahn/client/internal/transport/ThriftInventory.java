@@ -144,8 +144,8 @@ record ThriftInventory(ThriftChannel channel, boolean ignoresIsolation) implemen
 
     @Override
     public CompletionStage<List<String>> explain(Lookup lookup, Optional<ServiceName> service, CallContext context) {
-        var arguments =
-                new Discovery.explain_args(ThriftQueries.toWire(lookup, service).setContext(WireContext.toWire(context)));
+        var arguments = new Discovery.explain_args(
+                ThriftQueries.toWire(lookup, service).setContext(WireContext.toWire(context)));
         return channel.call("explain", arguments, Discovery.explain_result::new, context)
                 .thenApply(result -> List.copyOf(ThriftNode.valueOf(result, result.getSuccess())));
     }

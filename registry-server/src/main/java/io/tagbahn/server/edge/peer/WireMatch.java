@@ -34,8 +34,7 @@ final class WireMatch {
     }
 
     static io.tagbahn.thrift.peer.MatchQuestion toWire(MatchRequest request) {
-        return new io.tagbahn.thrift.peer.MatchQuestion(
-                WireQueries.toWire(request.query()), request.ontologyVersion());
+        return new io.tagbahn.thrift.peer.MatchQuestion(WireQueries.toWire(request.query()), request.ontologyVersion());
     }
 
     static MatchRequest fromWire(Namespace namespace, io.tagbahn.thrift.peer.MatchQuestion wire) {

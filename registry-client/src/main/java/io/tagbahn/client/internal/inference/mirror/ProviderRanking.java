@@ -33,7 +33,8 @@ import java.util.stream.Stream;
  */
 public record ProviderRanking(List<Place> selected, List<Place> standIns, List<Place> backups, boolean isFilled) {
 
-    public static final ProviderRanking NONE = new ProviderRanking(List.of(), List.of(), List.of(), /* isFilled= */ false);
+    public static final ProviderRanking NONE =
+            new ProviderRanking(List.of(), List.of(), List.of(), /* isFilled= */ false);
 
     static final int BACKUPS_MAX = 10;
 
