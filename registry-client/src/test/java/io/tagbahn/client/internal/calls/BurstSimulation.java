@@ -24,7 +24,7 @@ final class BurstSimulation {
 
     /** What became of one call. */
     static final class Call {
-        CompletableFuture<String> result;
+        CompletableFuture<String> result = new CompletableFuture<>();
         double started;
         /** Not a number if no host got the call. */
         double sent = Double.NaN;
