@@ -40,7 +40,7 @@ final class Bulkhead {
     /** The waiting calls by what they wait for, so that only the first of each lane needs a check. */
     private final Map<Object, NavigableSet<Place>> lanes = new HashMap<>();
 
-    private volatile int free;
+    private int free;
     private int waiting;
     private long arrivals;
     private boolean isClosed;
@@ -68,7 +68,7 @@ final class Bulkhead {
     }
 
     /** Returns whether calls have reached the last quarter of the slots. */
-    boolean isCrowded() {
+    synchronized boolean isCrowded() {
         return free < slots / 4;
     }
 
