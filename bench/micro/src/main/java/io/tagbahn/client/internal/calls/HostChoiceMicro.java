@@ -67,8 +67,9 @@ public class HostChoiceMicro {
 
     @Benchmark
     public Object chooseHost() {
-        HostPicker.Chosen chosen =
-                choice.choose(roster.hosts(), new HostWait(roster::hosts, List.of(), Failover.NONE, false, 0, 0, 0)).orElseThrow();
+        HostPicker.Chosen chosen = choice.choose(
+                        roster.hosts(), new HostWait(roster::hosts, List.of(), Failover.NONE, false, 0, 0, 0))
+                .orElseThrow();
         long now = System.nanoTime();
         chosen.host()
                 .record(
