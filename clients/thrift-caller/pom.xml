@@ -62,6 +62,8 @@
               <goal>run</goal>
             </goals>
             <configuration>
+              <!-- The profile "prebuilt" turns Ant off, but the build before it has not included this module. -->
+              <skip>false</skip>
               <target>
                 <property name="compiler" value="${project.basedir}/../../thrift/target/thrift-compiler/bin/thrift"/>
                 <property name="idl" value="${project.basedir}/src/test/thrift/ledger.thrift"/>
