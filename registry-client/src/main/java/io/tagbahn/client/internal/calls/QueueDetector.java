@@ -17,6 +17,7 @@ final class QueueDetector {
     private double aheadVariance;
     private double latencyVariance;
     private double covariance;
+    private boolean isProven;
     private volatile boolean hasQueue;
 
     boolean hasQueue() {
@@ -38,12 +39,14 @@ final class QueueDetector {
         double unexplained = Math.max(0, aheadVariance * latencyVariance - covariance * covariance);
         boolean isShown = samples >= SAMPLES_MIN && covariance > SIGNIFICANCE * Math.sqrt(unexplained / samples);
         // A limit that works hides the correlation, so the queue counts for as long as the limit is in use.
-        hasQueue = ((isShown || isSurge) && isSlow) || (hasQueue && isNearLimit);
+        isProven = (isShown && isSlow) || (isProven && isNearLimit);
+        hasQueue = isProven || (isSurge && isSlow);
     }
 
     /** Forgets the queue, because the host has been slow without one. */
     synchronized void reset() {
         samples = 0;
+        isProven = false;
         hasQueue = false;
     }
 }
