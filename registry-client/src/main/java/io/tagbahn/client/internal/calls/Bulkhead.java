@@ -214,7 +214,7 @@ final class Bulkhead {
             if (blockedNanos <= 0 && waitMaxNanos < Limits.TIME_MAX.toNanos()) {
                 return deadlineNanos - now;
             }
-            long quarterNanos = (deadlineNanos - waitedFromNanos) / 4;
+            long quarterNanos = Math.max(0, deadlineNanos - waitedFromNanos) / 4;
             // Under a lasting overload, calls would otherwise be sent with too little time left, and all would time
             // out.
             long reserveNanos =

@@ -10,11 +10,15 @@ import io.tagbahn.client.calls.CallRejected;
 import io.tagbahn.client.calls.Caller;
 import io.tagbahn.client.calls.CallerConfig;
 import io.tagbahn.client.calls.DeadlineExceeded;
+import io.tagbahn.client.calls.FailureKind;
 import io.tagbahn.client.calls.HostView;
 import io.tagbahn.client.calls.Idempotency;
+import io.tagbahn.client.calls.TestCallers;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Admission of calls: the deadline, the bulkhead and a closed caller. */
@@ -91,6 +95,36 @@ final class CallerAdmissionTest extends CallerFixture {
         time.pass(Duration.ofMillis(1));
 
         assertThat(waits).isCompletedWithValue("page");
+    }
+
+    @Test
+    void deadlineThatPassesJustBeforeTheWaitRefusesTheCall() {
+        LongSupplier running = () -> {
+            time.freeze(Duration.ofMillis(1));
+            return time.getAsLong();
+        };
+        CallerConfig config =
+                CallerConfig.defaults().withBulkhead(BulkheadConfig.defaults().withCallsMax(1));
+        Caller caller = TestCallers.of(CallerRuntime.started(
+                list,
+                TestingHosts.BOOKS,
+                config,
+                FailureKind::of,
+                events::add,
+                time,
+                Runnable::run,
+                () -> {},
+                running,
+                new Random(1)));
+        list.list(TestingHosts.hosts(1));
+        caller.callAsync(Idempotency.IDEMPOTENT, this::hanging);
+
+        CompletableFuture<String> late = caller.callAsync(
+                        Duration.ofNanos(1_500_000), Idempotency.IDEMPOTENT, this::answering)
+                .toCompletableFuture();
+        time.pass(Duration.ofMillis(20));
+
+        assertThat(failure(late)).isInstanceOf(CallRejected.class);
     }
 
     @Test
