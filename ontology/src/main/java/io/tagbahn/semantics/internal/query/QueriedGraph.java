@@ -6,7 +6,7 @@ import static io.tagbahn.semantics.internal.sparql.SelectorVariables.PROVIDER;
 import io.tagbahn.semantics.internal.local.TripleCounts;
 import io.tagbahn.semantics.internal.sparql.Budget;
 import io.tagbahn.semantics.internal.sparql.PatternOrder;
-import io.tagbahn.semantics.internal.view.HostView;
+import io.tagbahn.semantics.internal.view.ProviderView;
 import io.tagbahn.semantics.internal.view.ViewGraph;
 import io.tagbahn.semantics.internal.view.Views;
 import java.util.List;
@@ -100,7 +100,7 @@ public final class QueriedGraph {
             });
         }
         Plan plan = null;
-        for (HostView host : views.hostViews()) {
+        for (ProviderView host : views.hostViews()) {
             if (fixed.isEmpty() || fixed.get().equals(host.name())) {
                 view.show(host);
                 plan = plan == null ? new Plan(JudgedRows.inHostView(bound), view, 0, budget) : plan;

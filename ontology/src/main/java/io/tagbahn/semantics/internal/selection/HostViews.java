@@ -4,8 +4,8 @@ package io.tagbahn.semantics.internal.selection;
 import io.tagbahn.semantics.internal.axioms.TagTriples;
 import io.tagbahn.semantics.internal.axioms.Vocabulary;
 import io.tagbahn.semantics.internal.description.OwnedIri;
-import io.tagbahn.semantics.internal.view.HostView;
-import io.tagbahn.semantics.internal.view.HostView.Own;
+import io.tagbahn.semantics.internal.view.ProviderView;
+import io.tagbahn.semantics.internal.view.ProviderView.Own;
 import io.tagbahn.semantics.internal.view.Synonyms;
 import io.tagbahn.semantics.internal.view.Versions;
 import io.tagbahn.semantics.internal.view.Views;
@@ -40,7 +40,7 @@ final class HostViews {
     private final Synonyms synonyms;
     private final Disputes disputes;
     private final Optional<Versions> kept;
-    private final Map<Node, HostView> byProvider = new HashMap<>();
+    private final Map<Node, ProviderView> byProvider = new HashMap<>();
     private final Map<Node, Node> namesOfCopies = new HashMap<>();
     private final Map<Node, Selected> groups = new HashMap<>();
 
@@ -79,11 +79,11 @@ final class HostViews {
                 addNamedParts(Vocabulary.node(description), own);
             }
         });
-        List<HostView> all = new ArrayList<>();
+        List<ProviderView> all = new ArrayList<>();
         Set<Node> judgedApart = new HashSet<>(byProvider.keySet());
         disputes.groups().forEach((iri, ofProvider) -> {
             Node provider = Vocabulary.node(iri);
-            HostView base = Optional.ofNullable(byProvider.remove(provider))
+            ProviderView base = Optional.ofNullable(byProvider.remove(provider))
                     .filter(view -> OwnedIri.parse(iri).isPresent())
                     .orElseGet(() -> viewOf(provider));
             judgedApart.add(provider);
@@ -107,13 +107,13 @@ final class HostViews {
     }
 
     /** Returns the view of a provider whose hosts make no statement but those of its description, if it has one. */
-    private HostView viewOf(Node provider) {
+    private ProviderView viewOf(Node provider) {
         Versions.Provider described = versions.find(provider);
         if (described == null || described.name().equals(provider)) {
-            return new HostView(synonyms.nameOf(provider), provider, new HashMap<>());
+            return new ProviderView(synonyms.nameOf(provider), provider, new HashMap<>());
         }
         Node name = described.name();
-        return new HostView(name, provider, new HashMap<>(Map.of(name, ownAs(name, List.of(provider)))));
+        return new ProviderView(name, provider, new HashMap<>(Map.of(name, ownAs(name, List.of(provider)))));
     }
 
     /** Rules may conclude an axiom from another host's facts, so the axioms count only if an ontology describes the resource. */
@@ -145,14 +145,14 @@ final class HostViews {
             Node name = provider.name();
             byProvider.put(
                     name,
-                    new HostView(
+                    new ProviderView(
                             name,
                             name,
                             Map.of(name, new Own(synonyms.spellingsOf(name), List.of(), /* hasAxioms= */ false))));
         }
     }
 
-    private HostView viewOf(HostView base, String provider, Disputes.Group group) {
+    private ProviderView viewOf(ProviderView base, String provider, Disputes.Group group) {
         Map<Node, Own> own = new HashMap<>(base.own());
         Optional<Node> original = kept.map(all -> all.find(base.name()))
                 .map(Versions.Provider::name)
@@ -184,13 +184,13 @@ final class HostViews {
         });
         HostGroup hosts = group.hosts().orElse(null);
         if (hosts == null) {
-            return new HostView(base.name(), base.result(), own);
+            return new ProviderView(base.name(), base.result(), own);
         }
         String identity = provider + " " + hosts.condition() + " "
                 + group.stated().keySet().stream().map(Node::getURI).sorted().toList();
         Node result = Vocabulary.node(OwnedIri.ofGroup(provider, identity));
         groups.put(result, new Selected(provider, hosts));
-        return new HostView(base.name(), result, own);
+        return new ProviderView(base.name(), result, own);
     }
 
     private List<Triple> commonTriples(Node resource) {

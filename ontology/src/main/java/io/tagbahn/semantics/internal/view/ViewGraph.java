@@ -46,7 +46,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
     private final Set<Node> linksToVersions;
     private final Predicate<Triple> isDrained;
     private final Runnable meter;
-    private @Nullable HostView view;
+    private @Nullable ProviderView view;
 
     /**
      * Starts with the common view.
@@ -72,7 +72,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
     }
 
     /** Changes the view. No search may be open. */
-    public void show(HostView next) {
+    public void show(ProviderView next) {
         view = next;
     }
 
@@ -109,7 +109,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
             meter.run();
             return judged(pattern.getSubject());
         }
-        Map<Node, HostView.Own> own = view == null ? Map.of() : view.own();
+        Map<Node, ProviderView.Own> own = view == null ? Map.of() : view.own();
         if (!isInAnyCopy(predicate)) {
             return findIn(own, pattern);
         }
@@ -121,7 +121,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
                 .mapWith(triple -> Triple.create(triple.getSubject(), predicate, triple.getObject()));
     }
 
-    private ExtendedIterator<Triple> findIn(Map<Node, HostView.Own> own, Triple pattern) {
+    private ExtendedIterator<Triple> findIn(Map<Node, ProviderView.Own> own, Triple pattern) {
         meter.run();
         Node subject = synonyms.nameOf(pattern.getSubject());
         Node predicate = synonyms.nameOf(pattern.getPredicate());
@@ -143,7 +143,8 @@ public final class ViewGraph extends GraphBase implements GraphView {
                 Iter.distinct(stated(own, subject, predicate, object).andThen(toVersions)));
     }
 
-    private ExtendedIterator<Triple> stated(Map<Node, HostView.Own> own, Node subject, Node predicate, Node object) {
+    private ExtendedIterator<Triple> stated(
+            Map<Node, ProviderView.Own> own, Node subject, Node predicate, Node object) {
         Map<Node, List<Node>> inverses = synonyms.inverses();
         if (inverses.isEmpty() || (predicate.isConcrete() && !inverses.containsKey(predicate))) {
             return new Search(own, subject, predicate, object);
@@ -155,7 +156,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
     }
 
     /** Returns the matches that only the statements of inverse properties yield. */
-    private Iterator<Triple> exchanged(Map<Node, HostView.Own> own, Node subject, Node predicate, Node object) {
+    private Iterator<Triple> exchanged(Map<Node, ProviderView.Own> own, Node subject, Node predicate, Node object) {
         return Iter.iter(synonyms.inverses().getOrDefault(predicate, List.of()).iterator())
                 .flatMap(inverse -> new Search(own, /* subject= */ object, inverse, /* object= */ subject))
                 .map(triple -> Triple.create(triple.getObject(), predicate, triple.getSubject()))
@@ -164,7 +165,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
     }
 
     private ExtendedIterator<Triple> judged(Node provider) {
-        HostView present = view;
+        ProviderView present = view;
         boolean isJudged = present == null
                 ? !views.commonProvidersOf(provider).isEmpty()
                 : !provider.isConcrete() || provider.equals(present.name());
@@ -181,7 +182,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
      * @param mayBePart false if the matches of another subject include these
      */
     public boolean holdTogether(Node subject, boolean mayBePart, Supplier<List<Triple>> matches) {
-        List<HostView> sources = views.ofProvider(subject);
+        List<ProviderView> sources = views.ofProvider(subject);
         boolean isProvider = !sources.isEmpty();
         if (view != null
                 && (isProvider
@@ -191,7 +192,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
         } else if (isProvider) {
             return holdIn(sources, matches.get());
         }
-        List<HostView> copies = views.withPart(subject);
+        List<ProviderView> copies = views.withPart(subject);
         // A statement that no copy shows comes from a host that is no provider of the query.
         return !mayBePart
                 || copies.size() < 2
@@ -202,14 +203,14 @@ public final class ViewGraph extends GraphBase implements GraphView {
                                 .toList());
     }
 
-    private boolean holdIn(List<HostView> sources, List<Triple> matches) {
+    private boolean holdIn(List<ProviderView> sources, List<Triple> matches) {
         return sources.stream()
                 .anyMatch(source -> matches.stream()
                         .allMatch(match -> findIn(source.own(), match).hasNext()));
     }
 
     /** Returns whether a triple about an original IRI counts although the hosts have statements of their own about it. */
-    private static boolean isShared(Node predicate, Node object, HostView.Own described) {
+    private static boolean isShared(Node predicate, Node object, ProviderView.Own described) {
         boolean isAxiom = predicate.equals(RDF.Nodes.type)
                 ? !object.isURI() || Facts.isSchemaTerm(object.getURI())
                 : !predicate.isURI() || Facts.isSchemaTerm(predicate.getURI());
@@ -219,7 +220,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
     /** Finds the matches of one pattern. Only the triples that several stored ones can yield are remembered, to skip duplicates. */
     private final class Search extends NiceIterator<Triple> {
 
-        private final Map<Node, HostView.Own> own;
+        private final Map<Node, ProviderView.Own> own;
         private final Node subject;
         private final Node predicate;
         private final Node object;
@@ -233,7 +234,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
         private @Nullable Set<Triple> seen;
         private @Nullable Triple next;
 
-        Search(Map<Node, HostView.Own> own, Node subject, Node predicate, Node object) {
+        Search(Map<Node, ProviderView.Own> own, Node subject, Node predicate, Node object) {
             this.own = own;
             this.subject = subject;
             this.predicate = predicate;
@@ -247,7 +248,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
         }
 
         private List<Node> subjectsFor(Node name) {
-            HostView.Own described = own.get(name);
+            ProviderView.Own described = own.get(name);
             if (described != null) {
                 return isShared(predicate, object, described)
                         ? union(described.subjects(), synonyms.spellingsOf(name))
@@ -333,7 +334,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
 
         /** Returns whether a term is a version that the view hides. */
         private boolean isOtherVersion(Node term, Node name) {
-            HostView.Own described = own.get(name);
+            ProviderView.Own described = own.get(name);
             return described != null && !described.subjects().contains(term) && views.isVersion(term);
         }
 
@@ -342,7 +343,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
             if (link.equals(DEPRECATED) && synonyms.hasOthers(source) && !source.equals(name)) {
                 return false; // it concerns a former name, and not what the name stands for
             }
-            HostView.Own described = own.get(name);
+            ProviderView.Own described = own.get(name);
             if (described == null) {
                 return !views.isCopy(source);
             }

@@ -12,7 +12,7 @@ import org.apache.jena.graph.Node;
 
 /**
  * The views of one graph. Most providers are judged in the <em>common view</em>, which has the statements of all hosts. The others each
- *  have a {@link HostView}. Immutable and thread-safe.
+ *  have a {@link ProviderView}. Immutable and thread-safe.
  *
  * <p>The views show all versions of a provider under its original IRI, unless the query asks about versions. Such a query sees each
  * version under its generated IRI, and reaches what others say about the original IRI through {@code prov:specializationOf}.
@@ -21,13 +21,13 @@ public final class Views {
 
     private final Versions versions;
     private final Optional<Versions> kept;
-    private final List<HostView> hostViews;
+    private final List<ProviderView> hostViews;
     private final Set<Node> judgedApart;
     private final Map<Node, Node> namesOfCopies;
     private final Set<Node> twins;
     private final Map<Node, List<Node>> copiesByName = new HashMap<>();
-    private final Map<Node, List<HostView>> byProvider = new HashMap<>();
-    private final Map<Node, List<HostView>> byPart = new HashMap<>();
+    private final Map<Node, List<ProviderView>> byProvider = new HashMap<>();
+    private final Map<Node, List<ProviderView>> byPart = new HashMap<>();
 
     /**
      * @param versions those that are shown under their original IRI
@@ -39,7 +39,7 @@ public final class Views {
     public Views(
             Versions versions,
             Optional<Versions> kept,
-            List<HostView> hostViews,
+            List<ProviderView> hostViews,
             Set<Node> judgedApart,
             Map<Node, Node> namesOfCopies,
             Set<Node> twins) {
@@ -51,7 +51,7 @@ public final class Views {
         this.namesOfCopies = namesOfCopies;
         namesOfCopies.forEach((copy, name) ->
                 copiesByName.computeIfAbsent(name, first -> new ArrayList<>()).add(copy));
-        for (HostView view : hostViews) {
+        for (ProviderView view : hostViews) {
             byProvider.computeIfAbsent(view.name(), _ -> new ArrayList<>(2)).add(view);
             view.own().keySet().stream()
                     .filter(resource -> !resource.equals(view.name()))
@@ -60,7 +60,7 @@ public final class Views {
         }
     }
 
-    public List<HostView> hostViews() {
+    public List<ProviderView> hostViews() {
         return hostViews;
     }
 
@@ -120,12 +120,12 @@ public final class Views {
     }
 
     /** Returns the host views of a provider. */
-    public List<HostView> ofProvider(Node name) {
+    public List<ProviderView> ofProvider(Node name) {
         return byProvider.getOrDefault(name, List.of());
     }
 
     /** Returns the host views that have statements of their own about a named part. */
-    public List<HostView> withPart(Node name) {
+    public List<ProviderView> withPart(Node name) {
         return byPart.getOrDefault(name, List.of());
     }
 

@@ -11,10 +11,9 @@ import org.apache.jena.graph.Triple;
  *
  * @param name the value of {@code ?provider} that selects these hosts
  * @param result stands for these hosts in the result of a query
- *
  * @param own by the name of each resource that they describe
  */
-public record HostView(Node name, Node result, Map<Node, Own> own) {
+public record ProviderView(Node name, Node result, Map<Node, Own> own) {
 
     /**
      * The statements about one resource that count.
