@@ -48,16 +48,16 @@ import org.slf4j.LoggerFactory;
  * Description description = Description.read("acme.ttl", turtle.getBytes(StandardCharsets.UTF_8));
  * }</pre>
  *
- * <p>The provider is the resource that you name, or else {@code <>}, or else the only resource that no other refers to, or else the
- * declared base. It needs a type, and only its types make the host match a concept.
+ * <p>The provider is the resource that you name, or else {@code <>}, or else the only resource that no other refers to,
+ * or else the declared base. It needs a type, and only its types make the host match a concept.
  *
- * <p>A description owns its provider, its blank nodes and its relative IRIs. Their IRIs become the provider's IRI followed
- * by a digest of the content, so replicas share their tags, and the facts of one version never select another. A reasoner
- * {@linkplain Reasoning#withTags that reads tags} reads the owned statements all together or not at all. Statements about other
- * IRIs count for this description, and for the hosts that say nothing about those resources.
+ * <p>A description owns its provider, its blank nodes and its relative IRIs. Their IRIs become the provider's IRI
+ * followed by a digest of the content, so replicas share their tags, and the facts of one version never select another.
+ * A reasoner {@linkplain Reasoning#withTags that reads tags} reads the owned statements all together or not at all.
+ * Statements about other IRIs count for this description, and for the hosts that say nothing about those resources.
  *
- * <p>Axioms are left out. The registry refuses the {@link #tags} if they would match more with such an axiom than they do with its
- * ontologies.
+ * <p>Axioms are left out. The registry refuses the {@link #tags} if they would match more with such an axiom than they
+ * do with its ontologies.
  */
 public final class Description {
 
@@ -98,11 +98,11 @@ public final class Description {
     /**
      * Reads a file in any RDF syntax that {@link OntologyReader} reads. Nothing that it refers to is fetched.
      *
-     * <p>The JSON-LD context {@code https://schema.org} is built in. Its terms start with {@code http://schema.org/}, so use that prefix in
-     * queries.
+     * <p>The JSON-LD context {@code https://schema.org} is built in. Its terms start with {@code http://schema.org/},
+     * so use that prefix in queries.
      *
-     * @throws InvalidArgument if the file is unreadable or invalid, or has no single provider with a type. The field is the
-     *     file's name, and the reason of a syntax error starts with its line.
+     * @throws InvalidArgument if the file is unreadable or invalid, or has no single provider with a type. The field is
+     *     the file's name, and the reason of a syntax error starts with its line.
      * @throws IllegalStateException if Jena is not on the class path
      */
     public static Description read(Path file) {
@@ -218,9 +218,9 @@ public final class Description {
     }
 
     /**
-     * Checks this description against the SHACL shapes of some ontologies, as a registry with these ontologies would. It needs no node,
-     * so it suits a unit test. Include the taxonomy, because a shape for a class also applies to the classes below it.
-     * Reading a taxonomy in YAML needs {@code org.yaml:snakeyaml}.
+     * Checks this description against the SHACL shapes of some ontologies, as a registry with these ontologies would.
+     * It needs no node, so it suits a unit test. Include the taxonomy, because a shape for a class also applies to the
+     * classes below it. Reading a taxonomy in YAML needs {@code org.yaml:snakeyaml}.
      *
      * <pre>{@code
      * Ontology shapes = new OntologyReader().read(Path.of("shapes.ttl")).ontology();
@@ -228,8 +228,10 @@ public final class Description {
      * Description.read(Path.of("acme.ttl")).check(List.of(taxonomy, shapes));
      * }</pre>
      *
-     * @return warnings about shapes that do not run, shapes of a lesser severity, unknown terms and ranges. They are not logged.
-     * @throws InvalidArgument with the field {@code description} if it violates a shape, or needs an axiom that the ontologies lack
+     * @return warnings about shapes that do not run, shapes of a lesser severity, unknown terms and ranges. They are
+     *     not logged.
+     * @throws InvalidArgument with the field {@code description} if it violates a shape, or needs an axiom that the
+     *     ontologies lack
      * @throws IllegalArgumentException if two ontologies have the same IRI
      * @since 0.10.0
      */

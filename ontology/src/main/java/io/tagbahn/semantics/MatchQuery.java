@@ -32,8 +32,8 @@ public record MatchQuery(TagPattern pattern, MatchMode mode, boolean subjects, b
     }
 
     /**
-     * Returns the {@linkplain #of default query} for a concept, given by IRI, {@code prefix:name} or short name, or for a
-     * statement whose terms may be {@code *}.
+     * Returns the {@linkplain #of default query} for a concept, given by IRI, {@code prefix:name} or short name, or for
+     * a statement whose terms may be {@code *}.
      *
      * @throws InvalidArgument with field {@code pattern} if the text is malformed
      */

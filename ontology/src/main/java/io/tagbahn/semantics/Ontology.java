@@ -181,7 +181,7 @@ public final class Ontology {
     }
 
     /**
-     * No lock is needed, because all threads build equal lists.
+     * Returns the document's entries for a concept table. No lock is needed, because all threads build equal lists.
      *
      * @hidden
      */
@@ -270,7 +270,8 @@ public final class Ontology {
     }
 
     /**
-     * A document that declares no class introduces the terms of its own namespaces just by using them.
+     * Returns whether the document defines a term without declaring it. A document that declares no class defines the
+     * terms of its own namespaces just by using them.
      *
      * @hidden
      */

@@ -117,8 +117,8 @@ public final class OntologyReader {
     }
 
     /**
-     * Returns the IRI of the taxonomy in a file, or empty if the file is not YAML. The concepts are not checked, because
-     * they may use prefixes that only a registry knows.
+     * Returns the IRI of the taxonomy in a file, or empty if the file is not YAML. The concepts are not checked,
+     * because they may use prefixes that only a registry knows.
      *
      * @throws InvalidArgument as {@link #read(Path)} does
      */
@@ -215,7 +215,8 @@ public final class OntologyReader {
             return new Taxonomy(text, iri, limits.bytesMax(), meter);
         } catch (LinkageError e) {
             throw new IllegalStateException(
-                    "reading a taxonomy needs SnakeYAML 2: add the dependency org.yaml:snakeyaml, or upload the file with OntologyFile, so that the registry compiles it",
+                    "reading a taxonomy needs SnakeYAML 2: add the dependency org.yaml:snakeyaml, "
+                            + "or upload the file with OntologyFile, so that the registry compiles it",
                     e);
         }
     }

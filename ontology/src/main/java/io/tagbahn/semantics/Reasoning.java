@@ -44,16 +44,16 @@ import org.apache.jena.reasoner.rulesys.RDFSRuleReasonerFactory;
  * SemanticIndex.over(registry, Reasoning.rules(file).withTags());               // and the facts in the tags
  * }</pre>
  *
- * <p>The reasoner runs once per ontology version, over the ontologies only, unless you add {@link #withTags}.
- * Its conclusions (subclass, subproperty, type,
- * equivalence, inverse, sameAs and the SKOS hierarchy) are compiled into a {@link Closure}, so only a {@link SparqlSelector} calls Jena.
- * Domain and range assign no types, and {@code owl:imports} is not followed.
+ * <p>The reasoner runs once per ontology version, over the ontologies only, unless you add {@link #withTags}. Its
+ * conclusions (subclass, subproperty, type, equivalence, inverse, sameAs and the SKOS hierarchy) are compiled into a
+ * {@link Closure}, so only a {@link SparqlSelector} calls Jena. Domain and range assign no types, and
+ * {@code owl:imports} is not followed.
  *
  * <p>Jena's types appear here, not in the client's signatures, so that a client that does not infer needs no Jena.
  *
  * <p>Jena's RDFS, OWL, transitive and generic rule reasoners are accepted; OWL Mini and OWL Full suit only small
- * ontologies. For any other reasoner, copy its inferences into a plain model. A schema that is bound with {@code bindSchema}
- * applies in every ontology scope, and must not have a reasoner of its own.
+ * ontologies. For any other reasoner, copy its inferences into a plain model. A schema that is bound with
+ * {@code bindSchema} applies in every ontology scope, and must not have a reasoner of its own.
  *
  * <p>A run is stopped at its {@link ReasoningLimits}, except in your own builtins, and in a {@code regex} pattern that
  * backtracks without reading its text. The caller then gets the error up to 10 s late, but the daemon thread runs on.
@@ -76,10 +76,11 @@ public final class Reasoning {
     }
 
     /**
-     * The conclusions of Jena's RDFS reasoner. A query follows the hierarchy when it asks for it, so large taxonomies are cheap.
+     * The conclusions of Jena's RDFS reasoner. A query follows the hierarchy when it asks for it, so large taxonomies
+     * are cheap.
      *
-     * <p>A selector also follows the rest of the registry's hierarchy, such as equivalences, unions, SKOS and inverse properties.
-     * Equivalent terms, such as a concept and its former name, are one term to it.
+     * <p>A selector also follows the rest of the registry's hierarchy, such as equivalences, unions, SKOS and inverse
+     * properties. Equivalent terms, such as a concept and its former name, are one term to it.
      */
     public static Reasoning rdfs() {
         Jena.start();
@@ -97,9 +98,9 @@ public final class Reasoning {
     }
 
     /**
-     * Reads a file in Jena's rule syntax: UTF-8, or UTF-16 with a byte order mark, and at most 1 MiB. It may include Jena's
-     * RDFS and OWL rules, but no other file, and may use every builtin in Jena's {@code BuiltinRegistry} except {@code now}.
-     * A builtin that fails on a value fails only that match, and answers get a diagnostic.
+     * Reads a file in Jena's rule syntax: UTF-8, or UTF-16 with a byte order mark, and at most 1 MiB. It may include
+     * Jena's RDFS and OWL rules, but no other file, and may use every builtin in Jena's {@code BuiltinRegistry} except
+     * {@code now}. A builtin that fails on a value fails only that match, and answers get a diagnostic.
      *
      * @throws InvalidArgument if the file is unreadable or broken; the message gives the file, the line and the cause
      */
@@ -182,14 +183,16 @@ public final class Reasoning {
     }
 
     /**
-     * Makes the reasoner also read the statement tags of the client's namespace as facts. It runs again whenever they change.
+     * Makes the reasoner also read the statement tags of the client's namespace as facts. It runs again whenever they
+     * change.
      *
-     * <p>If the reasoner places a term under a concept, the hosts that have that term as a tag, or as the subject of a tag
-     * {@code S a C}, match the concept. Tags that state axioms are left out.
+     * <p>If the reasoner places a term under a concept, the hosts that have that term as a tag, or as the subject of a
+     * tag {@code S a C}, match the concept. Tags that state axioms are left out.
      *
-     * <p>A {@link Description} is read whole or not at all. Any other fact ends with its last registration; it is left out if its
-     * literal is ill-typed, NaN or infinite. If a host states anything about a resource, a selector ignores for that host what only
-     * other hosts state about the resource. The application trusts everybody who may register in the namespace.
+     * <p>A {@link Description} is read whole or not at all. Any other fact ends with its last registration; it is left
+     * out if its literal is ill-typed, NaN or infinite. If a host states anything about a resource, a selector ignores
+     * for that host what only other hosts state about the resource. The application trusts everybody who may register
+     * in the namespace.
      */
     public Reasoning withTags() {
         return new Reasoning(setup.withTags());
@@ -211,11 +214,12 @@ public final class Reasoning {
     }
 
     /**
-     * Runs the reasoner over the ontologies, and the model if there is one. Blocks until it finishes or reaches a limit.
+     * Runs the reasoner over the ontologies, and the model if there is one. Blocks until it finishes or reaches a
+     * limit.
      *
      * @param ontologies must not be {@linkplain Ontology#condensed condensed}
-     * @throws InvalidArgument if a limit is exceeded (the field is {@link ReasoningLimits#TIME} or {@link
-     *     ReasoningLimits#SIZE}), or a rule fails
+     * @throws InvalidArgument if a limit is exceeded (the field is {@link ReasoningLimits#TIME} or
+     *     {@link ReasoningLimits#SIZE}), or a rule fails
      * @throws IllegalStateException after {@link #withTags}, because only an index or a copy has the tags
      */
     public Closure compile(Collection<Ontology> ontologies, OntologyScope scope) {
@@ -223,8 +227,8 @@ public final class Reasoning {
     }
 
     /**
-     * Returns what the reasoner would conclude if these ontologies were uploaded and these descriptions were registered. It needs no
-     * registry, so use it to test rules and ontologies. It implies {@link #withTags}.
+     * Returns what the reasoner would conclude if these ontologies were uploaded and these descriptions were
+     * registered. It needs no registry, so use it to test rules and ontologies. It implies {@link #withTags}.
      *
      * @return a new plain model with the ontologies, the facts and all conclusions, in which each provider has its
      *     {@linkplain Description#provider generated IRI}

@@ -24,7 +24,10 @@ public enum SourceFormat {
     TRIX("TriX", RdfFormat.RDF_XML, List.of("application/trix", "application/trix+xml"), List.of("trix")),
     RDF_JSON("RDF/JSON", RdfFormat.JSON_LD, List.of("application/rdf+json"), List.of("rj"));
 
-    /** Media types that leave the format to the content: the defaults of tools, and OWL syntaxes that get a hint. */
+    /**
+     * Media types whose format is detected from the content: the defaults of tools, and OWL syntaxes, for which
+     * detection gives a helpful error.
+     */
     private static final Set<String> UNSPECIFIC = Set.of(
             "",
             "application/octet-stream",

@@ -47,18 +47,20 @@ import org.jspecify.annotations.Nullable;
  * SparqlSelector inEuros = cheapest.with("currency", new Iri("https://shop.example/ns#EUR"));
  * }</pre>
  *
- * <p>Read the query once, and pass it to {@code Caller.of}. Then bind each request's values with {@link #with}, and pass the result to
- * {@code HttpCaller.send}. The registry is told a value only if it is an IRI that a tag or one of its ontologies already has.
+ * <p>Read the query once, and pass it to {@code Caller.of}. Then bind each request's values with {@link #with}, and
+ * pass the result to {@code HttpCaller.send}. The registry is told a value only if it is an IRI that a tag or one of
+ * its ontologies already has.
  *
- * <p>Jena's ARQ runs the query in the client, over the ontologies, the facts and the conclusions of a reasoner that {@linkplain
- * Reasoning#withTags reads the tags}. Each value of {@code ?provider} selects the hosts that a lookup of that term finds.
- * {@code ORDER BY} orders the answer, and the outer {@code LIMIT} counts only providers that have a host that can take calls.
- * For calls and watches, {@code ORDER BY} without {@code LIMIT} means {@code LIMIT 1}.
- * Versions of a provider that tie count as one. A caller uses the next ten providers as backups. The other selected variables
- * form the provider's row, which comes with each match and each response.
+ * <p>Jena's ARQ runs the query in the client, over the ontologies, the facts and the conclusions of a reasoner that
+ * {@linkplain Reasoning#withTags reads the tags}. Each value of {@code ?provider} selects the hosts that a lookup of
+ * that term finds. {@code ORDER BY} orders the answer, and the outer {@code LIMIT} counts only providers that have a
+ * host that can take calls. For calls and watches, {@code ORDER BY} without {@code LIMIT} means {@code LIMIT 1}.
+ * Versions of a provider that tie count as one. A caller uses the next ten providers as backups. The other selected
+ * variables form the provider's row, which comes with each match and each response.
  *
- * <p>The query is a {@code SELECT} of SPARQL 1.1 without {@code SERVICE}, {@code FROM}, {@code GRAPH}, {@code RAND()} or an outer
- * {@code OFFSET}. It may use {@code list:member}, and ARQ's functions on strings and numbers. {@code NOW()} is the time of the call.
+ * <p>The query is a {@code SELECT} of SPARQL 1.1 without {@code SERVICE}, {@code FROM}, {@code GRAPH}, {@code RAND()}
+ * or an outer {@code OFFSET}. It may use {@code list:member}, and ARQ's functions on strings and numbers. {@code NOW()}
+ * is the time of the call.
  */
 public final class SparqlSelector implements HostQuery {
 
@@ -117,8 +119,8 @@ public final class SparqlSelector implements HostQuery {
     /**
      * Reads a query from a file in UTF-8, or in UTF-16 with a byte order mark.
      *
-     * @throws InvalidArgument if the file is unreadable, or the query is invalid or does not select {@code ?provider}. The
-     *     field is the file's name, and the reason of a syntax error starts with its line.
+     * @throws InvalidArgument if the file is unreadable, or the query is invalid or does not select {@code ?provider}.
+     *     The field is the file's name, and the reason of a syntax error starts with its line.
      * @throws IllegalStateException if Jena is not on the class path
      */
     public static SparqlSelector read(Path file) {
@@ -155,19 +157,19 @@ public final class SparqlSelector implements HostQuery {
     }
 
     /**
-     * Returns a selector in which a variable has this value, instead of any earlier one. The value is bound as an RDF term, so
-     * it cannot change the query.
+     * Returns a selector in which a variable has this value, instead of any earlier one. The value is bound as an RDF
+     * term, so it cannot change the query.
      *
-     * <p>Use this method for an end user's text. To bind that text as an IRI, append it to a namespace. {@link Iri} keeps every
-     * character, and throws {@link InvalidArgument} for those that an IRI cannot have, such as a space:
+     * <p>Use this method for an end user's text. To bind that text as an IRI, append it to a namespace. {@link Iri}
+     * keeps every character, and throws {@link InvalidArgument} for those that an IRI cannot have, such as a space:
      *
      * <pre>{@code
      * cheapest.with("currency", new Iri("https://shop.example/ns#" + text));
      * }</pre>
      *
      * @param variable its name, with or without the question mark
-     * @param value an {@link Iri}, a {@link Literal}, a Jena {@code RDFNode} or {@code Node}, a {@code URI}, a number, a {@code Boolean}, an
-     *     {@code Instant}, a {@code LocalDate}, or a {@code String}, which is always a literal
+     * @param value an {@link Iri}, a {@link Literal}, a Jena {@code RDFNode} or {@code Node}, a {@code URI}, a number,
+     *     a {@code Boolean}, an {@code Instant}, a {@code LocalDate}, or a {@code String}, which is always a literal
      * @throws InvalidArgument if the query lacks the variable or sets it itself, or if the value is invalid
      */
     public SparqlSelector with(String variable, Object value) {
@@ -178,20 +180,22 @@ public final class SparqlSelector implements HostQuery {
     }
 
     /**
-     * Like {@link #with}, for a term in Turtle's syntax with the query's prefixes, such as {@code :EUR} or {@code 0.25}.
+     * Like {@link #with}, for a term in Turtle's syntax with the query's prefixes, such as {@code :EUR} or
+     * {@code 0.25}.
      *
-     * <p>Do not build the term from an end user's text, because Turtle gives characters such as {@code #} and the backslash a
-     * meaning. Pass an {@link Iri} or a {@code String} to {@link #with} instead.
+     * <p>Do not build the term from an end user's text, because Turtle gives characters such as {@code #} and the
+     * backslash a meaning. Pass an {@link Iri} or a {@code String} to {@link #with} instead.
      *
-     * @throws InvalidArgument also if the text is not exactly one term, for example if it has a comment or surrounding white space
+     * @throws InvalidArgument also if the text is not exactly one term, for example if it has a comment or surrounding
+     *     white space
      */
     public SparqlSelector withTurtle(String variable, String term) {
         return bind(variable, () -> checked(query.parseTerm(checkLength(term))));
     }
 
     /**
-     * Binds the values of a command line or a configuration, which must be {@linkplain #requireComplete complete}. White space
-     * around a value belongs to the layout of its file, as with a block scalar in YAML.
+     * Binds the values of a command line or a configuration, which must be {@linkplain #requireComplete complete}.
+     * White space around a value belongs to the layout of its file, as with a block scalar in YAML.
      *
      * @hidden
      */
@@ -205,15 +209,17 @@ public final class SparqlSelector implements HostQuery {
     }
 
     /**
-     * Returns a selector that also selects every provider that ties with the last one within the {@code LIMIT}, like SQL's
-     * {@code WITH TIES}. Otherwise, providers that tie are chosen by IRI. Without {@code ORDER BY}, all providers tie.
+     * Returns a selector that also selects every provider that ties with the last one within the {@code LIMIT}, like
+     * SQL's {@code WITH TIES}. Otherwise, providers that tie are chosen by IRI. Without {@code ORDER BY}, all providers
+     * tie.
      */
     public SparqlSelector withTies() {
         return new SparqlSelector(source, text, query, values, /* hasTies= */ true, limit);
     }
 
     /**
-     * Returns the selector that calls and watches follow, in which {@code ORDER BY} without {@code LIMIT} means {@code LIMIT 1}.
+     * Returns the selector that calls and watches follow, in which {@code ORDER BY} without {@code LIMIT} means
+     * {@code LIMIT 1}.
      *
      * @hidden
      */
@@ -236,7 +242,8 @@ public final class SparqlSelector implements HostQuery {
     }
 
     /**
-     * Returns the selector for one run, with the present time as the value of {@code NOW()}. Nothing may cache or report it.
+     * Returns the selector for one run, with the present time as the value of {@code NOW()}. Nothing may cache or
+     * report it.
      *
      * @hidden
      */
@@ -282,8 +289,9 @@ public final class SparqlSelector implements HostQuery {
     }
 
     /**
-     * Returns a selector of the providers that have the statements which every row needs, whatever the missing values. It is
-     * empty if the query needs no statement about its providers. Bound literals are left out, because its text is not private.
+     * Returns a wider selector, of the providers that have the statements which every row needs, whatever the missing
+     * values. It is empty if the query needs no statement about its providers. Bound literals are left out, because the
+     * text of the wider query is not private.
      *
      * @hidden
      */
@@ -343,7 +351,8 @@ public final class SparqlSelector implements HostQuery {
             throw new InvalidArgument(
                     source,
                     "?" + variable
-                            + " has no value, and only a filter or another expression uses it; bind a value to it, or correct its name");
+                            + " has no value, and only a filter or another expression uses it; "
+                            + "bind a value to it, or correct its name");
         });
         query.unboundSingleton(values.keySet()).ifPresent(variable -> {
             throw new InvalidArgument(
@@ -397,8 +406,8 @@ public final class SparqlSelector implements HostQuery {
     }
 
     /**
-     * Returns whether a value in Turtle's syntax looks like a name of a vocabulary, unlike a literal or an address such as
-     * {@code mailto:}.
+     * Returns whether a value in Turtle's syntax looks like a name of a vocabulary, unlike a literal or an address such
+     * as {@code mailto:}.
      *
      * @hidden
      */
@@ -478,7 +487,8 @@ public final class SparqlSelector implements HostQuery {
     }
 
     /**
-     * Returns the selected variables in their order, with the values that the query has found or that this selector binds.
+     * Returns the selected variables in their order, with the values that the query has found or that this selector
+     * binds.
      *
      * @hidden
      */
@@ -498,7 +508,7 @@ public final class SparqlSelector implements HostQuery {
     }
 
     /**
-     * Returns whether no value can select a provider unless a statement has this IRI.
+     * Returns whether the query needs a statement with this IRI to select any provider, whatever its values.
      *
      * @hidden
      */

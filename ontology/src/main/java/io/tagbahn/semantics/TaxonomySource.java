@@ -79,15 +79,15 @@ public final class TaxonomySource {
     public static OntologyDocument require(OntologyDocument stored) {
         byte[] yaml = of(stored.document())
                 .orElseThrow(
-                        () -> new NotFound(
-                                "ontology " + stored.info().iri().value()
-                                        + " has no YAML, because it was uploaded as RDF or to an older release; get it as it is stored"));
+                        () -> new NotFound("ontology " + stored.info().iri().value()
+                                + " has no YAML, because it was uploaded as RDF or to an older release; "
+                                + "get it as it is stored"));
         return new OntologyDocument(stored.info(), yaml, OntologyReader.YAML);
     }
 
     /**
-     * Returns the YAML from which a stored document was compiled, in UTF-8. Empty if the document was uploaded as RDF, or
-     * compiled by a release that did not keep the YAML.
+     * Returns the YAML from which a stored document was compiled, in UTF-8. Empty if the document was uploaded as RDF,
+     * or compiled by a release that did not keep the YAML.
      *
      * @hidden
      */

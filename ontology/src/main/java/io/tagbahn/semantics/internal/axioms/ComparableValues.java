@@ -17,8 +17,8 @@ public final class ComparableValues {
     private static final String COMPOSITE = "http://w3id.org/awslabs/neptune/SPARQL-CDTs/";
 
     /**
-     * The JDK adds and compares durations one month at a time, in a loop that no time limit can interrupt. This is enough for
-     * the time between any two dates with four-digit years.
+     * The JDK adds and compares durations one month at a time, in a loop that no time limit can interrupt. This is
+     * enough for the time between any two dates with four-digit years.
      */
     private static final double YEARS_MAX = 10_000;
 
@@ -44,7 +44,7 @@ public final class ComparableValues {
 
     private ComparableValues() {}
 
-    /** Returns a literal, or throws {@link ExprEvalException} if it is such a value. */
+    /** Returns a literal, or throws {@link ExprEvalException} if ARQ cannot sort it safely. */
     public static Node check(Node literal) {
         checkDatatype(literal);
         if (literal.getLiteral().isWellFormed() && DURATIONS.contains(literal.getLiteralDatatype())) {

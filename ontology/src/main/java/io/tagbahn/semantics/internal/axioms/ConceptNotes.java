@@ -22,7 +22,8 @@ import org.apache.jena.graph.Triple;
  * @param synonyms the {@code skos:altLabel} values of each concept
  * @param otherLabels the remaining labels of each concept, such as translations, which are only searched
  * @param conceptTags the concepts whose short name is a tag for them, through a taxonomy's {@code concept-tags}
- * @param deprecated the concepts with {@code owl:deprecated true}, each with the classes that are stated to be equivalent
+ * @param deprecated the concepts with {@code owl:deprecated true}, each with the classes that are stated to be
+ *     equivalent
  */
 public record ConceptNotes(
         Map<String, String> prefixes,

@@ -11,10 +11,12 @@ import org.apache.jena.vocabulary.OWL;
 import org.apache.jena.vocabulary.RDFS;
 
 /**
- * The two {@code rdfs:subClassOf} triples that repeat each {@code owl:equivalentClass} of a compiled taxonomy, because RDFS has no equivalence.
+ * The two {@code rdfs:subClassOf} triples that repeat each {@code owl:equivalentClass} of a compiled taxonomy, because
+ * RDFS has no equivalence.
  *
- * <p>The Turtle states them for other RDF tools and for clients of earlier releases, but the Turtle that those releases stored does not.
- * Both forms must mean the same, so only the equivalence is read as an axiom, and a reasoner gets the triples wherever that axiom applies.
+ * <p>The Turtle states them for other RDF tools and for clients of earlier releases, but the Turtle that those releases
+ * stored does not. Both forms must mean the same, so only the equivalence is read as an axiom, and a reasoner gets the
+ * triples wherever that axiom applies.
  */
 public final class MutualSubclasses {
 

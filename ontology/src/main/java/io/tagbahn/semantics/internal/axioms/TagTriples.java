@@ -29,7 +29,7 @@ public final class TagTriples {
         return spelling.substring(start, spelling.indexOf('>', start));
     }
 
-    /** @param spelling that of a tag that states a fact */
+    /** @param spelling the canonical spelling of a tag that states a fact */
     public static Triple tripleOf(String spelling) {
         return tripleOf((Statement) Tag.parse(spelling), TagTriples::nodeOf);
     }
@@ -67,7 +67,10 @@ public final class TagTriples {
         return (value instanceof Double || value instanceof Float) && !Double.isFinite(((Number) value).doubleValue());
     }
 
-    /** Only XML Schema's datatypes get a value. Jena would parse an XML literal, and would remember each new datatype for good. */
+    /**
+     * Only XML Schema's datatypes get a value. Jena would parse an XML literal, and would keep each new datatype
+     * forever.
+     */
     private static RDFDatatype datatype(String iri) {
         RDFDatatype known = TypeMapper.getInstance().getTypeByName(iri);
         return known != null && (iri.startsWith(Vocabulary.XSD) || known.getClass() == BaseDatatype.class)

@@ -85,7 +85,8 @@ public final class TermSuggester {
     }
 
     /**
-     * Returns a suggester for the terms that stay and the added ones. It equals a new one, and is much cheaper to build.
+     * Returns a suggester for the terms that stay and the added ones. It equals a new one, and is much cheaper to
+     * build.
      *
      * @param added terms that this suggester does not have
      */

@@ -27,19 +27,20 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * What earlier closures said and later ones no longer do, so that leases and watches can outlive an ontology change.
- * It serves the registry's nodes, and is not part of the client API. Thread-safe.
+ * Remembers what ontology changes have removed, so that leases and watches can outlive such a change. It serves the
+ * registry's nodes, and is not part of the client API. Thread-safe.
  *
- * <p>A fact says that a key stood for a term until a version, which is a time in epoch milliseconds. Merging keeps the
- * later version of each fact, so histories converge in any order. Facts are only dropped to stay within the size limit:
- * first those that nothing {@linkplain TermsInUse uses}, oldest first. Whether a fact still matters is therefore decided when it is used.
+ * <p>Here, a fact says that a key stood for a term until a version, which is a time in epoch milliseconds. Merging
+ * keeps the later version of each fact, so histories converge in any order. Facts are only dropped to stay within the
+ * size limit: first those that nothing {@linkplain TermsInUse uses}, oldest first. Whether a fact still matters is
+ * therefore decided when it is used.
  */
 public final class ConceptHistory {
 
     /** The size of the facts as text above which unused ones are dropped. */
     static final int CHARS_MAX = 4 << 20;
 
-    /** The size that is left then, so that the next small changes need not find out what is in use. */
+    /** The size after trimming. It leaves room, so that the next small changes need not find out what is in use. */
     private static final int CHARS_AFTER_TRIM = CHARS_MAX / 4 * 3;
 
     /** The size limit of the facts that are in use, or may be. */
@@ -147,7 +148,9 @@ public final class ConceptHistory {
         }
     }
 
-    /** Returns the facts that fit, used and new ones first, as lines of text in gzip, or no bytes if there are no facts. */
+    /**
+     * Returns the facts that fit, used and new ones first, as lines of text in gzip, or no bytes if there are no facts.
+     */
     public byte[] toBytes(int bytesMax) {
         Set<Fact> used = inUse;
         List<Fact> newest = all().sorted(Comparator.comparing((Fact fact) -> !used.contains(fact))
@@ -202,7 +205,10 @@ public final class ConceptHistory {
         facts = next;
     }
 
-    /** Keeps the facts that are in use, and the newest others. Returns false if it dropped one that is in use, or may be. */
+    /**
+     * Keeps the facts that are in use, and the newest others. Returns false if it dropped one that is in use, or may
+     * be.
+     */
     private boolean trim(List<Fact> newestFirst, HistoryInUse needed, TermsInUse terms) {
         Map<Boolean, List<Fact>> byUse = newestFirst.stream().collect(Collectors.partitioningBy(needed::includes));
         List<Fact> used = byUse.getOrDefault(true, List.of());
@@ -252,7 +258,7 @@ public final class ConceptHistory {
                 .toList();
     }
 
-    /** Returns whether a property became {@linkplain TermClosure#answersExchanged inverse or symmetric} after a time. */
+    /** Returns whether a property became inverse or symmetric after a time. */
     public boolean wasOneWay(Iri property, long millis) {
         return millis < until(FactKey.ONE_WAY, property);
     }
@@ -261,7 +267,7 @@ public final class ConceptHistory {
         return facts.getOrDefault(key, Map.of()).getOrDefault(term.value(), 0L);
     }
 
-    /** Returns the version that removed a term, or 0 if it is known or never was. */
+    /** Returns the version that removed a term, or 0 if the term still exists or was never removed. */
     private long removal(Iri term, TermClosure now) {
         return now.knows(term) ? 0 : until(FactKey.concept(term.value()), term);
     }

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Indexes the concepts and prefixes that ontologies declare, for {@link Concepts}. Read-only once it is constructed. */
+/** Indexes the concepts and prefixes that ontologies declare, for {@link Concepts}. Immutable once constructed. */
 public final class ConceptTable {
 
     /** With more concepts than this, only names that are one edit away are suggested, which needs no scan of all. */
@@ -103,7 +103,10 @@ public final class ConceptTable {
         return merged;
     }
 
-    /** Of several equivalent concepts, a former name belongs to the one that its own axiom names. */
+    /**
+     * Links each former name to its concept. Among several equivalent concepts, it takes the one that the former name's
+     * own axiom names.
+     */
     private void findFormerNames(List<Entry> sorted) {
         Map<Integer, Iri> firstByClass = new HashMap<>();
         sorted.stream()

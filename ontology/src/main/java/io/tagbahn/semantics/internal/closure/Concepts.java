@@ -28,7 +28,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The concepts of a {@link TermClosure}: resolves their names, and describes them for browsing. Immutable and thread-safe.
+ * The concepts of a {@link TermClosure}: resolves their names, and describes them for browsing. Immutable and
+ * thread-safe.
  *
  * <p>A concept's short name is the last segment of its IRI. A name resolves to the concepts that have exactly that
  * spelling, or else to those that have it in any letter case, or else to those that have it as a synonym.
@@ -77,8 +78,8 @@ public final class Concepts {
     // ------------------------------------------------------------ names
 
     /**
-     * Returns the terms that a short name or {@code prefix:name} may stand for: none if it is not a concept, several if it
-     * is ambiguous. Equivalent terms count as one.
+     * Returns the terms that a short name or {@code prefix:name} may stand for: none if it is not a concept, several if
+     * it is ambiguous. Equivalent terms count as one.
      */
     public List<Iri> candidates(String name) {
         if (name.indexOf(':') >= 0) {
@@ -291,7 +292,7 @@ public final class Concepts {
         }
     }
 
-    /** Like {@link #resolve}, for an event loop. It leaves the search for suggestions to {@link UnknownName#explain}. */
+    /** Like {@link #resolve}, for an event loop. It leaves the suggestions to {@link UnknownName#explain}. */
     public List<TagPattern> resolveBriefly(TagPattern pattern) {
         if (pattern instanceof TagPattern.Name name) {
             return List.of(new TagPattern.Concept(find(name.name()).orElseThrow(() -> unknownBriefly(name.name()))));
@@ -375,14 +376,16 @@ public final class Concepts {
         return Collections.unmodifiableList(table.listed);
     }
 
-    /** Returns true for {@link #all} concepts, their former names, and the concepts that the ontologies only refer to. */
+    /**
+     * Returns true for {@link #all} concepts, their former names, and the concepts that the ontologies only refer to.
+     */
     public boolean isNamed(Iri concept) {
         return table.entries.containsKey(concept.value());
     }
 
     /**
-     * Returns the {@linkplain #isNamed named} concepts that a change may remove, or from which it may take a name or a tag. The names
-     * of every other concept still stand for it alone.
+     * Returns the {@linkplain #isNamed named} concepts that a change may remove, or from which it may take a name or a
+     * tag. The names of every other concept still stand for it alone.
      */
     public Set<Iri> mayLoseNames(Concepts after) {
         return new NameChanges(table, after.table, after.closure).concepts();
@@ -392,7 +395,10 @@ public final class Concepts {
         return Optional.ofNullable(table.entries.get(concept.value())).flatMap(Entry::label);
     }
 
-    /** Returns all texts by which a search finds a concept: its labels in every language, its synonyms and its former names. */
+    /**
+     * Returns all texts by which a search finds a concept: its labels in every language, its synonyms and its former
+     * names.
+     */
     public List<String> searchTexts(Iri concept) {
         Entry entry = table.entries.get(concept.value());
         List<String> texts = new ArrayList<>(synonyms(concept));

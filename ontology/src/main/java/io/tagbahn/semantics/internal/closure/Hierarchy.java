@@ -18,8 +18,8 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The compiled "narrower than" order over numbered nodes. Nodes in a cycle form one class, and each step between
- * classes counts 1.
+ * The compiled "narrower than" order over numbered nodes. Nodes in a cycle form one equivalence class, which this
+ * package calls a class, and each step between classes counts 1.
  *
  * <p>Immutable, except for a thread-safe cache of reachable classes that is filled on demand.
  */
@@ -151,8 +151,8 @@ public final class Hierarchy {
         }
         ReachableClasses.Builder found = breadthFirst(classId, narrowerClasses, work);
         int below = found.size();
-        // Read first, because a narrower class may also be a nearer instance, which does not shorten the path of its
-        // own instances.
+        // Copy the distances first. The loop may lower that of a class that is also an instance, which must not affect
+        // the distances of its own instances.
         int[] distances = new int[below];
         Arrays.setAll(distances, i -> found.distance(found.classAt(i)));
         for (int i = 0; i < below; i++) {
@@ -167,7 +167,7 @@ public final class Hierarchy {
         return cache(narrowerReaches, classId, found.withoutFirst());
     }
 
-    /** Passes on the nodes that an axiom makes broader than a node or equivalent to it, and then its stated types. */
+    /** Visits the nodes that an axiom makes broader than a node or equivalent to it, and then its stated types. */
     void forEachNext(int node, IntConsumer broaderNodes, IntConsumer typeNodes) {
         for (int edge = broader.first(node); edge < broader.first(node + 1); edge++) {
             broaderNodes.accept(broader.target(edge));

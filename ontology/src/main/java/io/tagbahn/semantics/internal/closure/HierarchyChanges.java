@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
-/** Finds the part of a closure that depends on axioms which another closure lacks, so that a small change is cheap to check. */
+/**
+ * Finds the part of a closure that depends on axioms which another closure lacks, so that a small change is cheap to
+ * check.
+ */
 record HierarchyChanges(TermClosure closure, TermClosure other) {
 
     /** Returns the terms that may match a query only under this closure, or that the other one may not know. */
@@ -33,7 +36,7 @@ record HierarchyChanges(TermClosure closure, TermClosure other) {
         return terms;
     }
 
-    /** Returns the nodes that the missing axioms narrow, and the nodes in them that the other closure does not define. */
+    /** Returns the nodes of the missing axioms that these narrow, or that the other closure does not define. */
     BitSet nodesOfMissingAxioms() {
         BitSet nodes = new BitSet();
         List<Axiom> others = other.axioms();

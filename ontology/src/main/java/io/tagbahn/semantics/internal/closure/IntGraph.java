@@ -8,9 +8,7 @@ final class IntGraph {
     private final int[] targets;
     private final int[] labels;
 
-    /**
-     * Creates a graph whose edge {@code i < count} leads from {@code from[i]} to {@code to[i]} with {@code label[i]}.
-     */
+    /** Creates a graph with {@code count} edges. Edge i leads from {@code from[i]} to {@code to[i]}. */
     IntGraph(int nodes, int count, int[] from, int[] to, int[] label) {
         rows = new int[nodes + 1];
         targets = new int[count];

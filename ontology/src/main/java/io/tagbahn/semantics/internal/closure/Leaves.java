@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * The nodes of descriptions in a {@link TermClosure}. No term is under such a leaf, so it stays outside the compiled hierarchy, and can be
- * added and removed without compiling that again. Immutable.
+ * The nodes of descriptions in a {@link TermClosure}. No term is under such a leaf, so it stays outside the compiled
+ * hierarchy, and can be added and removed without compiling that again. Immutable.
  */
 public final class Leaves {
 

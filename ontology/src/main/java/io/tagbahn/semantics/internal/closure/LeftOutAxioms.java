@@ -27,9 +27,9 @@ import org.apache.jena.graph.Graph;
 import org.apache.jena.sparql.graph.GraphFactory;
 
 /**
- * Refuses a description that needs one of its own axioms, which its tags leave out. It needs an axiom if one of its types or
- * properties would match a further term with that axiom than it does with the ontologies alone. Axioms about values do not count,
- * because published descriptions often link their values to other vocabularies.
+ * Refuses a description that needs one of its own axioms, which its tags leave out. It needs an axiom if that would
+ * make one of its types or properties match more terms than with the ontologies alone. Axioms about values do not
+ * count, because published descriptions often link their values to other vocabularies.
  */
 public final class LeftOutAxioms {
 
@@ -121,7 +121,10 @@ public final class LeftOutAxioms {
         }
     }
 
-    /** Follows the description's axioms from all that the terms match, through local terms, to a term that they do not match. */
+    /**
+     * Follows the description's axioms from all that the terms match, through local terms, to a term that they do not
+     * match.
+     */
     private void checkMatches(Set<String> terms, Hierarchy order) {
         Set<Form> matched = matchedBy(terms, order);
         for (Form start : List.copyOf(matched)) {

@@ -28,7 +28,7 @@ final class LostFacts {
     private long chars;
     private long steps;
 
-    /** @param needed restricts the search, for a change whose facts do not all fit */
+    /** @param needed restricts the search to the facts in use, if the change has too many to keep */
     LostFacts(TermClosure before, TermClosure after, long version, Optional<HistoryInUse> needed) {
         this.needed = needed;
         this.before = before;

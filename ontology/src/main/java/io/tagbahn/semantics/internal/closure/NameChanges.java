@@ -10,8 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the concepts that a change may remove, or from which it may take a name or a tag. It compares the indexes of names,
- * which is much cheaper than resolving every name before and after. In doubt, it includes a concept.
+ * Finds the concepts that a change may remove, or from which it may take a name or a tag. It compares the indexes of
+ * names, which is much cheaper than resolving every name before and after. If in doubt, it includes a concept.
  */
 record NameChanges(ConceptTable before, ConceptTable after, TermClosure closureAfter) {
 
@@ -45,7 +45,7 @@ record NameChanges(ConceptTable before, ConceptTable after, TermClosure closureA
         });
     }
 
-    /** Returns the namespaces that have a prefix which stands for anything else afterwards. */
+    /** Returns the namespaces with a prefix that no longer stands for that namespace alone after the change. */
     private Set<String> namespacesWithDoubtfulPrefixes() {
         Set<String> doubtful = new HashSet<>();
         before.prefixesByNamespace.forEach((namespace, prefixes) -> {

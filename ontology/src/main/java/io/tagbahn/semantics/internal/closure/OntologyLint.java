@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 
 /**
- * Finds likely mistakes in a document, given all ontologies: undefined terms, former names, cycles, and terms under two disjoint
- * classes. The findings do not affect matching.
+ * Finds likely mistakes in a document, given all ontologies: undefined terms, former names, cycles, and terms under two
+ * disjoint classes. The findings do not affect matching.
  */
 final class OntologyLint {
 

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the terms of a closure that match a term of a query. This is the inverse of a {@code TagIndex}, for a caller that does not have the
- * tags. Not thread-safe.
+ * Lists the terms of a closure that match a term of a query. This is the inverse of a {@code TagIndex}, for a caller
+ * that does not have the tags. Not thread-safe.
  */
 public final class PatternTerms {
 
@@ -23,7 +23,10 @@ public final class PatternTerms {
         this.closure = closure;
     }
 
-    /** Returns the terms that match as a concept, subject or object. An IRI has no angle brackets, and a literal is in N-Triples syntax. */
+    /**
+     * Returns the terms that match as a concept, subject or object. An IRI has no angle brackets, and a literal is in
+     * N-Triples syntax.
+     */
     public Stream<String> matching(Term term, MatchMode mode) {
         if (!(term instanceof Iri iri)) {
             return Stream.of(term.ntriples());

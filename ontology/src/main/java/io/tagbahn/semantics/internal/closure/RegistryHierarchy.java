@@ -24,7 +24,10 @@ import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.vocabulary.RDF;
 
-/** Applies the hierarchy by which the registry matches tags to triples, so that a selector finds what a lookup finds. Immutable. */
+/**
+ * Applies the hierarchy by which the registry matches tags to triples, so that a selector finds what a lookup finds.
+ * Immutable.
+ */
 public final class RegistryHierarchy {
 
     private final TermClosure closure;

@@ -90,7 +90,10 @@ public final class Segment {
         return new Segment(this, closure, all);
     }
 
-    /** Returns this segment under a closure with the same hierarchy. The caller must remove the tags of the leaves that differ. */
+    /**
+     * Returns this segment under a closure with the same hierarchy. The caller must remove the tags of the leaves that
+     * differ.
+     */
     public Segment on(TermClosure other) {
         return new Segment(this, other, deleted);
     }

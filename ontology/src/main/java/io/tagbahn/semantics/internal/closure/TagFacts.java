@@ -31,7 +31,8 @@ public final class TagFacts {
     private final List<String> incomplete;
 
     /**
-     * All lists of facts have canonical spellings in their natural order, so that those with the same subject are adjacent.
+     * All lists of facts have canonical spellings in their natural order, so that those with the same subject are
+     * adjacent.
      *
      * @param shared the facts that are not listed by description
      */
@@ -82,7 +83,10 @@ public final class TagFacts {
                 .anyMatch(fact::equals);
     }
 
-    /** Returns the tags about a subject, and then those about the nodes that its description refers to, as steps of an explanation. */
+    /**
+     * Returns the tags about a subject, and then those about the nodes that its description refers to, as steps of an
+     * explanation.
+     */
     public List<String> stepsAbout(String subject) {
         List<String> facts = new ArrayList<>();
         Set<String> seen = new HashSet<>(Set.of(subject));

@@ -35,8 +35,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The compiled subsumption hierarchy of a set of ontologies. {@code Closure} wraps it, and documents the methods that both have.
- * Immutable and thread-safe.
+ * The compiled subsumption hierarchy of a set of ontologies. {@code Closure} wraps it, and documents the methods that
+ * both have. Immutable and thread-safe.
  *
  * <p>Terms are numbered nodes. Each exists in a forward and a swapped form (subject and object exchanged), so inverse
  * and symmetric properties become equivalences between the two forms. Cycles and equivalences collapse into one class,
@@ -228,7 +228,6 @@ public final class TermClosure implements ClassHierarchy {
         return known;
     }
 
-    /** Returns the declared domains of a property. */
     Set<String> domains(String property) {
         return domains.getOrDefault(property, Set.of());
     }
@@ -245,9 +244,7 @@ public final class TermClosure implements ClassHierarchy {
         return of(ontologies, scope, new ConceptHistory());
     }
 
-    /**
-     * Like {@link #of(Collection, OntologyScope)}, for the first closure of a node. Its successors share the history.
-     */
+    /** Compiles the first closure of a node. Its successors share the history. */
     public static TermClosure of(Collection<Ontology> ontologies, OntologyScope scope, ConceptHistory history) {
         TermClosure closure = new TermClosure(ontologies, scope, Derivation.NONE, List.of(), Optional.empty(), history);
         closure.suggester(); // now, so that no request to a node waits for it
@@ -396,7 +393,9 @@ public final class TermClosure implements ClassHierarchy {
         return warnings(tag, false);
     }
 
-    /** @param isDescribed whether the tag is registered with a description, whose named parts no ontology needs to know */
+    /**
+     * @param isDescribed whether the tag is registered with a description, whose named parts no ontology needs to know
+     */
     public List<TagWarning> warnings(Tag tag, boolean isDescribed) {
         return new TagLint(this).warnings(tag, isDescribed);
     }

@@ -5,7 +5,8 @@ import io.tagbahn.model.Iri;
 import java.util.Set;
 
 /**
- * What the registrations, tokens and open watches of a cluster refer to. A full {@link ConceptHistory} keeps the facts about it.
+ * What the registrations, tokens and open watches of a cluster refer to. A full {@link ConceptHistory} keeps the facts
+ * about it.
  *
  * @param entries the service names and tags of all registrations, in canonical spelling
  * @param limits the concepts to which tokens are limited

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The cause of an error about a name that no ontology has. Searching for similar names costs far more than resolving a name, so
- * the error has no suggestions until {@link #explain} adds them, on a thread that has the time.
+ * The cause of an error about a name that no ontology has. Searching for similar names costs far more than resolving a
+ * name, so the error has no suggestions until {@link #explain} adds them, on a thread that has the time.
  */
 public final class UnknownName extends RuntimeException {
 

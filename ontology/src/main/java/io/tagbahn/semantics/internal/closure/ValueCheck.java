@@ -24,8 +24,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Warns about the values in one registration that conflict with a range or a functional property. Each property gets one warning of
- * a kind, because a price list repeats its mistake in every row.
+ * Warns about the values in one registration that conflict with a range or a functional property. Each property gets
+ * one warning of a kind, because a price list repeats its mistake in every row.
  */
 final class ValueCheck {
 
@@ -112,7 +112,10 @@ final class ValueCheck {
                                 && FRACTION.matcher(value.lexical()).find()));
     }
 
-    /** A value must be known only if the ontologies list members of the range, and the registration does not describe it. */
+    /**
+     * A value must be known only if the ontologies list members of the range, and the registration does not describe
+     * it.
+     */
     private boolean isUnknown(Iri value, Set<String> ranges) {
         if (closure.knows(value)
                 || OwnedIri.isOwned(value)

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.closure;
 
-/** Ends a search that takes too many steps. A step is about one hash lookup. Not thread-safe, except for {@link #NONE}. */
+/**
+ * Ends a search that takes too many steps. A step is about one hash lookup. Not thread-safe, except for {@link #NONE}.
+ */
 public final class WorkLimit {
 
     public static final WorkLimit NONE = new WorkLimit(0);

@@ -21,18 +21,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Orders blank nodes canonically, so that isomorphic graphs are spelled alike.
+ * Orders blank nodes canonically, so that isomorphic graphs yield the same tags.
  *
- * <p>Colour refinement tells most nodes apart by their surroundings. The remaining nodes fall into connected components, which are
- * ordered separately, so that repeated subtrees are cheap. Only within a symmetric component is each candidate tried as
- * the first node, and the smallest spelling kept.
+ * <p>Colour refinement tells most nodes apart by their surroundings. The remaining nodes fall into connected
+ * components, which are ordered separately, so that repeated subtrees are cheap. Only within a symmetric component is
+ * each candidate tried as the first node, and the smallest spelling kept.
  *
- * <p>This is not the W3C's RDFC-1.0, which tries every permutation of a node's neighbours that look alike, so that a part with a
- * dozen equal subtrees can exhaust any limit. The order is also part of the tags, which are stored, so it must never change.
+ * <p>This is not the W3C's RDFC-1.0, which tries every permutation of a node's neighbours that look alike, so that a
+ * part with a dozen equal subtrees can exhaust any limit. The order is also part of the tags, which are stored, so it
+ * must never change.
  */
 final class BlankNodeOrder {
 
-    /** The most statements to spell. Highly symmetric graphs would take exponential time. */
+    /** The most statements to serialize for one graph. Highly symmetric graphs would take exponential time. */
     static final int STEPS_MAX = 1_000_000;
 
     /** @param spelling the statements about the nodes, when they are numbered in this order */
@@ -99,7 +100,7 @@ final class BlankNodeOrder {
         return Collections.min(orders, Comparator.comparing(Order::spelling));
     }
 
-    /** Recolours nodes by their neighbours until no class splits, and returns the classes in the order of their colours. */
+    /** Recolours nodes by their neighbours until no class splits, and returns the classes sorted by colour. */
     private List<List<Iri>> refine(List<Iri> nodes) {
         Map<String, List<Iri>> classes = new TreeMap<>();
         int before;
@@ -115,7 +116,7 @@ final class BlankNodeOrder {
         return List.copyOf(classes.values());
     }
 
-    /** Empties a set of nodes into its connected components. */
+    /** Splits a set of nodes into its connected components, and empties the set. */
     private List<List<Iri>> components(Set<Iri> remaining) {
         List<List<Iri>> components = new ArrayList<>();
         while (!remaining.isEmpty()) {

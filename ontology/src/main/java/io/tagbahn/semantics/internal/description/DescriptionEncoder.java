@@ -206,7 +206,10 @@ public final class DescriptionEncoder {
                 SourceStatements.of(provider, facts, axioms));
     }
 
-    /** Only the provider's types keep {@code rdf:type}. That also tells a blank provider from the other blank nodes. */
+    /**
+     * Replaces {@code rdf:type} with {@link Facts#TYPE}, except in the provider's types. That also distinguishes a
+     * blank provider from the other blank nodes.
+     */
     private Set<Statement> hideOtherTypes(Iri provider) {
         return facts.stream()
                 .map(fact -> Facts.isType(fact.predicate()) && !(fact.subject().equals(provider) && namesConcept(fact))
@@ -238,7 +241,7 @@ public final class DescriptionEncoder {
         return new Iri(OwnedIri.ofProvider(original, digest, (int) owned + (isNamed ? 1 : 0)));
     }
 
-    /** @param spellings of the statements, with {@link #BASE} in place of the generated IRI */
+    /** @param spellings the statements, with {@link #BASE} in place of the generated IRI */
     static String digest(Stream<String> spellings) {
         return BlankNodeOrder.digest(spellings.sorted().collect(Collectors.joining("\n")));
     }

@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Shows the tags of descriptions with the names that their authors wrote. Tags are in canonical spelling. It loads no class of Jena.
+ * Shows the tags of descriptions with the names that their authors wrote. Tags are in canonical spelling. It loads no
+ * class of Jena.
  */
 public final class DescriptionText {
 
@@ -35,7 +36,8 @@ public final class DescriptionText {
     }
 
     /**
-     * Returns one description among an instance's tags as a graph in TriG. The graphs of several descriptions can be concatenated.
+     * Returns one description among an instance's tags as a graph in TriG. The graphs of several descriptions can be
+     * concatenated.
      *
      * @param description the provider's generated IRI, which also names the graph
      */
@@ -47,7 +49,8 @@ public final class DescriptionText {
                 .toList();
         NamedParts parts = new NamedParts(
                 tags.stream().filter(tag -> described(tag).isPresent()).toList());
-        // The digest tells the statements about named parts from those that the instance has registered beside them.
+        // The digest distinguishes the statements about named parts from other statements that the instance has
+        // registered.
         List<String> shared = NamedParts.ownAmong(
                         description, owned, parts.connectedTo(description, owned, tags.size()))
                 .orElseGet(() -> parts.all(description));

@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Writes the statements of a description as Turtle, with nested blank nodes and lists. Jena's writer would add most of a
- * second to a command that only shows an instance.
+ * Writes the statements of a description as Turtle, with nested blank nodes and lists. Jena's writer would add most of
+ * a second to a command that only shows an instance.
  */
 final class DescriptionWriter {
 
@@ -117,7 +117,10 @@ final class DescriptionWriter {
                 .collect(Collectors.joining(" ", "( ", " )"));
     }
 
-    /** Returns the {@code rdf:first} statements of a well-formed list, or none. A cycle ends at a cell that is used twice. */
+    /**
+     * Returns the {@code rdf:first} statements of a well-formed list, or none. A cycle ends at a cell that is used
+     * twice.
+     */
     private List<Statement> members(Term list) {
         List<Statement> members = new ArrayList<>();
         Term cell = list;

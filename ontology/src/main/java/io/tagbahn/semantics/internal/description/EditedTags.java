@@ -14,8 +14,9 @@ public final class EditedTags {
     private EditedTags() {}
 
     /**
-     * Returns true if a registration has all statements of one description, but not as they were generated. It cannot tell
-     * if there are other statements, because the digest also covers the shared ones, which look like any other.
+     * Returns true if a registration has all statements of one description, but they differ from the generated ones.
+     * Returns false if it has other statements too, because the digest also covers the shared statements, which cannot
+     * be told from those.
      */
     public static boolean areAmong(Collection<Tag> tags) {
         OwnedIri first = null;

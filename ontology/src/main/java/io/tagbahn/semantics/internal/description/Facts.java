@@ -16,7 +16,10 @@ import org.apache.jena.vocabulary.RDFS;
 import org.apache.jena.vocabulary.SKOS;
 import org.apache.jena.vocabulary.XSD;
 
-/** Tells facts from axioms. A reasoner reads only facts from tags, so that a registration cannot change the schema. */
+/**
+ * Distinguishes facts from axioms. A reasoner reads only facts from tags, so that a registration cannot change the
+ * schema.
+ */
 public final class Facts {
 
     public static final String RDF = "http://www.w3.org/1999/02/22-rdf-syntax-ns#";
@@ -93,7 +96,7 @@ public final class Facts {
         return isAuxiliary(iri);
     }
 
-    /** Returns whether a term is one in which the OWL rules, ours or Jena's, keep what they know about the schema. */
+    /** Returns whether a term is internal to the OWL rules, ours or Jena's, which use it for intermediate results. */
     public static boolean isAuxiliary(String iri) {
         return iri.startsWith("urn:tagbahn:reasoning:") || iri.startsWith("urn:x-hp-");
     }
@@ -102,7 +105,10 @@ public final class Facts {
         return iri.startsWith(SCHEMA_ORG_HTTP) || iri.startsWith(SCHEMA_ORG_HTTPS);
     }
 
-    /** Returns a term of schema.org with {@code http} and with {@code https}. It publishes both, which RDF treats as different IRIs. */
+    /**
+     * Returns a term of schema.org with {@code http} and with {@code https}. It publishes both, which RDF treats as
+     * different IRIs.
+     */
     public static List<String> withBothSchemes(String ofSchemaOrg) {
         String rest = ofSchemaOrg.substring(ofSchemaOrg.indexOf(':'));
         return List.of("http" + rest, "https" + rest);

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The descriptions that a caller's reasoner has read, as a Bloom filter. It only explains a verdict or adds a doubt, so it may take a new
- * description for a judged one: one in 200 among 2,000 descriptions, and one in five among 10,000. Immutable.
+ * The descriptions that a caller's reasoner has read, as a Bloom filter. It only explains a verdict or adds a warning,
+ * so false positives are acceptable: one in 200 among 2,000 descriptions, and one in five among 10,000. Immutable.
  *
  * @param words the filter's bits; none if the caller reads no descriptions
  */
@@ -36,12 +36,15 @@ public record JudgedDescriptions(List<Long> words) {
         return new JudgedDescriptions(Arrays.stream(words).boxed().toList());
     }
 
-    /** Returns the size of the filter for this many descriptions. */
+    /** Returns the size of the filter for this many descriptions, in 64-bit words. */
     public static int wordsFor(int descriptions) {
         return Math.min(WORDS_MAX, WORDS_MIN + descriptions / DESCRIPTIONS_PER_WORD);
     }
 
-    /** Returns true if the caller reads descriptions, and one of an instance's tags belongs to a description that it has not read. */
+    /**
+     * Returns true if the caller reads descriptions, and one of an instance's tags belongs to a description that it has
+     * not read.
+     */
     public boolean lacksAnyOf(List<String> tags) {
         return !words.isEmpty()
                 && tags.stream()
@@ -50,7 +53,10 @@ public record JudgedDescriptions(List<Long> words) {
                         .anyMatch(bit -> (words.get(bit / Long.SIZE) & (1L << bit)) == 0);
     }
 
-    /** Returns the bits that a description sets. The IRI has a digest in it, so the parts of its hash code are independent enough. */
+    /**
+     * Returns the bits that a description sets. The IRI has a digest in it, so the parts of its hash code are
+     * independent enough.
+     */
     public static IntStream bits(String description, int words) {
         return IntStream.range(0, HASHES)
                 .map(i -> Math.floorMod(Integer.rotateLeft(description.hashCode(), 11 * i), words * Long.SIZE));

@@ -16,8 +16,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Finds a description's statements about its named parts among other statements. Their tags look like any plain tag, but the digest in
- * the description's IRI covers them. All statements are in canonical spelling. Immutable.
+ * Finds a description's statements about its named parts: resources with an absolute IRI, other than the provider, that
+ * it describes. Their tags look like any plain tag, but the digest in the description's IRI covers them. All statements
+ * are in canonical spelling. Immutable.
  */
 public final class NamedParts {
 
@@ -25,16 +26,16 @@ public final class NamedParts {
     private static final String HIDDEN_TYPE = Facts.TYPE.ntriples();
     private static final String VERSION_OF = Facts.SPECIALIZATION_OF.ntriples();
 
-    /** The most resources among which {@link #ownAmong} tries every choice. */
+    /** The most subjects for which {@link #ownAmong} tries every subset. */
     private static final int SUBJECTS_MAX = 4;
 
-    /** By their subject, and also by the description that owns their object. */
+    /** The statements by their subject, and also by the description that owns their object. */
     private final Map<String, List<String>> statements = new HashMap<>();
 
     /** @param facts those that may be about named parts; the others are ignored */
     public NamedParts(Collection<String> facts) {
         for (String fact : facts) {
-            // A description hides the types of its parts.
+            // A description states the types of its parts with Facts.TYPE, so a tag with rdf:type is never one of them.
             if (OwnedIri.subjectOf(fact).isEmpty() && !isType(fact)) {
                 add(subjectOf(fact), fact);
                 objectOf(fact).flatMap(OwnedIri::parse).ifPresent(owned -> add(owned.description(), fact));
@@ -51,7 +52,7 @@ public final class NamedParts {
         return fact.startsWith(TYPE, fact.indexOf('>') + 1);
     }
 
-    /** Returns whether a statement leads to a named resource, other than a class or the original IRI of its provider. */
+    /** Returns whether a statement leads to a named resource, other than a class or its provider's original IRI. */
     public static boolean isLink(String fact) {
         int predicate = fact.indexOf('>') + "> ".length();
         return !isType(fact)
@@ -80,7 +81,7 @@ public final class NamedParts {
                 .toList();
     }
 
-    /** Returns the statements that a description leads to, or that lead to it. It stops once it has more than the maximum. */
+    /** Returns the statements that a description leads to, or that lead to it. It stops at {@code max + 1}. */
     public List<String> connectedTo(String description, List<String> owned, int max) {
         Set<String> seen =
                 new HashSet<>(Set.of(OwnedIri.parse(description).orElseThrow().originalProvider()));
@@ -103,8 +104,9 @@ public final class NamedParts {
     }
 
     /**
-     * Returns those of some statements from which a description was generated, if they are all that is stated about their subjects. The
-     * others are about resources that it only refers to, such as a currency.
+     * Returns the subset of these statements from which a description was generated, if its digest confirms one. Each
+     * subject's statements are taken all together or not at all. The others are about resources that the description
+     * only refers to, such as a currency.
      */
     public static Optional<List<String>> ownAmong(String description, List<String> owned, List<String> statements) {
         if (areWhole(description, owned, statements)) {

@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
  * PROVIDER~dDIGEST-COUNT-r%23plan    the relative IRI #plan
  * </pre>
  *
- * <p>Every owned statement thus says how many there are, whichever of them a caller can see. After an IRI that ends with
- * its host or port, {@code /~h} replaces {@code ~d}.
+ * <p>Every owned statement thus says how many there are, whichever of them a caller can see. After an IRI that ends
+ * with its host or port, {@code /~h} replaces {@code ~d}.
  *
  * @param description the provider's generated IRI, which identifies the description
  * @param statements the number of tags whose subject the description owns

@@ -8,11 +8,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The triple patterns without which a selector has no row, as a caller reports them. The registry matches them against the
- * stated facts to tell whether a change takes away what a provider is selected by.
+ * The triple patterns without which a selector has no row, as a caller reports them. The registry matches them against
+ * the stated facts to find out whether a change removes a fact that a selected provider needs.
  *
- * <p>A pattern is three terms with a space between them. A term is an IRI in angle brackets, {@code ?provider}, or a numbered variable.
- * Any value will do for {@code ?1}. {@code $1} stands for a value that the query tests, for a literal, or for a hidden value.
+ * <p>A pattern is three terms with a space between them. A term is an IRI in angle brackets, {@code ?provider}, or a
+ * numbered variable. Any value will do for {@code ?1}. {@code $1} stands for a value that the query tests, for a
+ * literal, or for a hidden value.
  *
  * @param alternatives a row matches all patterns of at least one of these; none if they are unknown
  * @param isComplete false if a row may need further statements, as for a rule or a path of any length
@@ -30,7 +31,7 @@ public record ReportedPatterns(List<List<String>> alternatives, boolean isComple
     private static final String END = "(?:" + IRI + "|\\?provider|[?$]\\d++)";
     private static final Pattern SYNTAX = Pattern.compile(END + " " + IRI + " " + END);
 
-    /** It follows the constants that its constructor needs. */
+    /** Declared after the constants that its constructor needs. */
     public static final ReportedPatterns UNKNOWN = new ReportedPatterns(List.of(), false);
 
     public ReportedPatterns {

@@ -14,7 +14,9 @@ import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.irix.IRIException;
 
-/** The terms of a description before it is encoded. Blank nodes and relative IRIs are IRIs on a host that cannot exist. */
+/**
+ * The terms of a description before it is encoded. Blank nodes and relative IRIs become IRIs under {@code .invalid}.
+ */
 final class SourceTerms {
 
     private static final String HOST = "https://description.invalid";
@@ -22,7 +24,9 @@ final class SourceTerms {
     private static final int FOLDERS = 8;
     private static final String BLANK = "https://blank.invalid/";
 
-    /** The base of every description. It lies in folders, so that {@code <a>}, {@code <../a>} and {@code </a>} differ. */
+    /**
+     * The base of every description. It lies in folders, so that {@code <a>}, {@code <../a>} and {@code </a>} differ.
+     */
     static final Iri BASE = new Iri(HOST + "/" + FOLDER.repeat(FOLDERS) + "_~self");
 
     private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*+:");

@@ -6,7 +6,7 @@ import java.util.Optional;
 /** A statement. An IRI is in angle brackets, and no other term starts with one. */
 public record StatedFact(String subject, String predicate, String object) {
 
-    /** Returns the fact in a tag in canonical spelling, unless that is no statement. */
+    /** Returns the fact in a tag in canonical spelling, or empty if the tag is not a statement. */
     public static Optional<StatedFact> of(String tag) {
         String[] terms = tag.split(" ", 3);
         return tag.startsWith("<") && terms.length == 3

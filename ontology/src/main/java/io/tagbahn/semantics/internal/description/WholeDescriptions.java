@@ -24,7 +24,7 @@ public final class WholeDescriptions {
     private final List<String> providers = new ArrayList<>();
     private final List<String> diagnostics;
 
-    /** @param sorted distinct canonical spellings of statements, sorted so that those with the same subject are adjacent */
+    /** @param sorted distinct canonical spellings of statements, in which those with the same subject are adjacent */
     public WholeDescriptions(List<String> sorted) {
         Map<OwnedIri, List<String>> descriptions = new LinkedHashMap<>();
         List<String> shared = new ArrayList<>();
@@ -71,7 +71,11 @@ public final class WholeDescriptions {
                 : Optional.empty();
     }
 
-    /** Names the first incomplete descriptions, given the number of statements that each has. */
+    /**
+     * Returns messages about the first incomplete descriptions.
+     *
+     * @param found returns the number of statements that have arrived for a description
+     */
     public static List<String> diagnostics(Collection<String> incomplete, ToIntFunction<String> found) {
         List<String> messages = new ArrayList<>();
         incomplete.stream()
@@ -88,8 +92,8 @@ public final class WholeDescriptions {
         return "the reasoner leaves out a description of " + provider.original()
                 + (found < provider.statements()
                         ? ", which is incomplete: it has " + found + " of its " + provider.statements()
-                                + " statements; if that lasts, check that the provider registers all its tags, and that this"
-                                + " client's token covers the provider's IRI and each of its types"
+                                + " statements; if that lasts, check that the provider registers all its tags,"
+                                + " and that this client's token covers the provider's IRI and each of its types"
                         : ", which has " + found + " statements instead of " + provider.statements()
                                 + "; generate the tags from the description again, instead of editing them");
     }
@@ -104,7 +108,7 @@ public final class WholeDescriptions {
         return providers;
     }
 
-    /** Names the descriptions that are held back. */
+    /** Returns messages about the descriptions that are held back. */
     public List<String> diagnostics() {
         return diagnostics;
     }

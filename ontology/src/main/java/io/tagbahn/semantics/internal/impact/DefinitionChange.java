@@ -33,9 +33,10 @@ import org.apache.jena.vocabulary.RDFS;
 import org.apache.jena.vocabulary.SKOS;
 
 /**
- * Tells whether a change of the ontologies may alter what a reasoner concludes about some terms, without running one. It follows each term to
- * whatever can give it members: its definition, the terms in that, and the terms below it that are in use. The two closures supply the named
- * hierarchy, and the documents supply the other axioms. Not thread-safe.
+ * Finds out whether a change of the ontologies may alter what a reasoner concludes about some terms, without running
+ * one. From each term, it follows everything that can give the term members: its definition, the terms in that
+ * definition, and the narrower terms that are in use. The two closures supply the named hierarchy, and the documents
+ * supply the other axioms. Not thread-safe.
  */
 public final class DefinitionChange {
 
@@ -54,7 +55,7 @@ public final class DefinitionChange {
 
     private static final int MENTION_BYTES = 300;
 
-    /** When a document applies. */
+    /** Whether a document applies before the change or after it. */
     public enum Side {
         BEFORE,
         AFTER
@@ -122,7 +123,7 @@ public final class DefinitionChange {
         });
     }
 
-    /** Returns what the documents state with the chosen terms. */
+    /** Returns the facts that the documents of one side state with the constructor's {@code factTerms}. */
     public List<StatedFact> facts(Side side) {
         return facts.computeIfAbsent(side, _ -> new ArrayList<>());
     }
@@ -192,7 +193,8 @@ public final class DefinitionChange {
      * Returns a term whose definition changes and on which the given terms depend, if there is one.
      *
      * @param inUse the terms that tags or rules give members
-     * @param harmful {@link Side#BEFORE} to find what the change takes away, and {@link Side#AFTER} to find what it adds
+     * @param harmful {@link Side#BEFORE} to find what the change takes away, and {@link Side#AFTER} to find what it
+     *     adds
      */
     public Optional<String> changedTerm(Collection<String> terms, Set<String> inUse, Side harmful) {
         Set<String> seen = new HashSet<>();

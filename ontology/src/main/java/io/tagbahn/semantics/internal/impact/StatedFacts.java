@@ -35,9 +35,10 @@ import java.util.stream.Stream;
 import org.apache.jena.graph.Node;
 
 /**
- * What the hosts of one namespace and the ontologies state with some terms, and what a closure concludes from that. The registry runs
- * no caller's query or reasoner, but comparing two of these tells it whether a change takes away the facts by which a provider was
- * selected. Add all facts before the first question. Not thread-safe.
+ * The facts with certain terms that the hosts of one namespace and the ontologies state, and what a closure concludes
+ * from them. The registry does not run a caller's query or reasoner. Instead, it compares these facts before and after
+ * a change, to see whether the change removes a fact by which a provider was selected. Add all facts before the first
+ * query. Not thread-safe.
  */
 public final class StatedFacts {
 
@@ -162,7 +163,7 @@ public final class StatedFacts {
         return StatedFact.of(tag).filter(this::isRead).isPresent();
     }
 
-    /** Returns whether a tag states a fact that a question has found among those of other hosts. */
+    /** Returns whether a tag states a fact of another host that a {@link View} has read. */
     public boolean hasUsed(String tag) {
         return !used.isEmpty() && conclusionsOf(List.of(tag)).anyMatch(used::contains);
     }
@@ -238,7 +239,7 @@ public final class StatedFacts {
         return term.substring(1, term.length() - 1);
     }
 
-    // ------------------------------------------------------------ questions
+    // ------------------------------------------------------------ queries
 
     /** Returns the providers for which a host has these tags, as the tags name them. */
     public static Stream<String> providersIn(Collection<String> tags) {
@@ -264,7 +265,10 @@ public final class StatedFacts {
         return new View(tags);
     }
 
-    /** Hides what a {@code DisputeSearch} does: the other versions of the provider in question, and the other copies of its named parts. */
+    /**
+     * The facts that count for one host. Like a {@code DisputeSearch}, it hides the other versions of the provider
+     * being checked, and the other copies of its named parts.
+     */
     public final class View {
         private final Index own = new Index();
         private final Set<String> resources;
@@ -285,7 +289,7 @@ public final class StatedFacts {
             String subject = nameOf(source.stated().subject());
             String object = source.stated().object();
             if (OwnedIri.subjectOf(object).isPresent() && nameOf(object).equals(judged)) {
-                return false; // it leads to one version, and this one's own links are in its tags
+                return false; // the link leads to one specific version, and this host's own links are in its tags
             }
             return OwnedIri.subjectOf(source.stated().subject()).isPresent()
                     ? !subject.equals(judged)
@@ -314,8 +318,8 @@ public final class StatedFacts {
         }
 
         /**
-         * Returns the values of the tested variables in each way in which a provider matches some patterns. It has one empty map if the
-         * provider matches and no variable is tested.
+         * Returns the values of the tested variables in each way in which a provider matches some patterns. It has one
+         * empty map if the provider matches and no variable is tested.
          *
          * @return empty if that takes too many steps
          */
@@ -362,8 +366,8 @@ public final class StatedFacts {
         }
 
         /**
-         * Returns the facts that a rule or a path with these terms could read for a provider: those that lead to it, and those that are
-         * reached from it or from one of the terms.
+         * Returns the facts that a rule or a path with these terms could read for a provider: those that lead to it,
+         * and those that are reached from it or from one of the terms.
          */
         public Set<StatedFact> reachable(String provider, Set<String> terms) {
             judged = nameOf(provider);
@@ -377,8 +381,8 @@ public final class StatedFacts {
                 List<StatedFact> ofProvider = find(start, predicate, Optional.empty());
                 open.addAll(ofProvider);
                 open.addAll(find(Optional.empty(), predicate, start));
-                // If the provider has the property too, a named resource with it is a rival, on which it does not
-                // depend.
+                // If the provider has the property itself, a named resource with that property is a competitor, on
+                // which the provider does not depend.
                 if (ofProvider.isEmpty()) {
                     named.forEach(term -> open.addAll(find(Optional.of(term), predicate, Optional.empty())));
                 }

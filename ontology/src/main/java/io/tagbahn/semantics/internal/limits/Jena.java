@@ -69,7 +69,10 @@ public final class Jena {
         Uncached.ensure();
     }
 
-    /** Looks for a class of jena-arq and a method that it has had since 6.0, because version numbers do not survive repackaging. */
+    /**
+     * Looks for a class of jena-arq and a method that it has had since 6.0, because version numbers do not survive
+     * repackaging.
+     */
     private static Optional<Throwable> probe() {
         ClassLoader loader = Jena.class.getClassLoader();
         try {
@@ -92,8 +95,8 @@ public final class Jena {
     }
 
     /**
-     * ARQ keeps 10,000 values for the whole process, however long they are, so queries with long strings could fill the heap. It has
-     * no setting for that cache.
+     * ARQ keeps 10,000 values for the whole process, however long they are, so queries with long strings could fill the
+     * heap. It has no setting for that cache.
      */
     private static final class Uncached {
 

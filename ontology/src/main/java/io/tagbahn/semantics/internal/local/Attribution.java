@@ -13,16 +13,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which of the shared statements belong to each description. Unless hosts disagree, the description's digest confirms the
- * statements that it is connected to. Otherwise they come from the record of one of its hosts, and the description is withheld until
- * then, because it would be judged by another's statements. Not thread-safe.
+ * Determines which shared statements belong to each description. Normally these are the statements that the description
+ * is connected to, and its digest confirms that. If hosts disagree, the statements are taken from the registration of
+ * one of the description's hosts. The description is withheld until then, because it would be evaluated with another
+ * host's statements. Not thread-safe.
  */
 public final class Attribution {
 
-    /** As many as a description may have. */
+    /** The most statements that a description may have. */
     private static final int STATEMENTS_MAX = 10_000;
 
-    /** Among many copies of one file, the guesses would take quadratic time. After this many wasted statements, only small ones are tried. */
+    /**
+     * Among many copies of one file, guessing would take quadratic time. After wrong guesses of this many statements in
+     * all, only guesses of up to {@link #SMALL_MAX} statements are tried.
+     */
     private static final int WASTED_MAX = 50_000;
 
     private static final int SMALL_MAX = 100;
@@ -42,7 +46,10 @@ public final class Attribution {
     /** The descriptions that their digests have not confirmed yet. */
     private Set<String> open = new HashSet<>();
 
-    /** The statements that an open description was connected to when its record was read. That may have been partial. */
+    /**
+     * The statements that an unconfirmed description was connected to when its host's registration was read. If more
+     * arrive, the registration is read again.
+     */
     private final Map<String, Set<String>> readAmong = new HashMap<>();
 
     private final Set<String> withheld = new HashSet<>();
@@ -92,7 +99,10 @@ public final class Attribution {
         return shared.connectedTo(description, facts.of(description), max);
     }
 
-    /** Attributes what it can, and returns a tag of each description whose record is needed. */
+    /**
+     * Attributes the statements that digests confirm. Returns a tag of each description that needs the registration of
+     * a host instead.
+     */
     public List<String> guess() {
         Map<String, String> wanted = new HashMap<>();
         Map<List<String>, List<String>> equalParts = new HashMap<>();
@@ -120,11 +130,11 @@ public final class Attribution {
                 }
             }
         }
-        open = new HashSet<>(open); // a set keeps its largest table, and would scan it each time
+        open = new HashSet<>(open); // a hash set never shrinks its table, and each iteration would scan all of it
         return List.copyOf(wanted.values());
     }
 
-    /** Reads the facts in the record of one host. */
+    /** Attributes statements by the facts in the registration of one host. */
     public void learn(Collection<String> record) {
         NamedParts stated = new NamedParts(record);
         for (String tag : record) {
@@ -137,8 +147,8 @@ public final class Attribution {
                 if (found.isPresent()) {
                     confirm(description, found.get());
                 } else {
-                    // The host has further plain tags about the parts, or the token may not read all. They all count as
-                    // plain tags.
+                    // The host has further plain tags about the parts, or the token may not read all of its tags. The
+                    // statements are then treated as plain tags.
                     readAmong.put(description, Set.copyOf(connectedTo(description, SMALL_MAX)));
                     put(description, List.of());
                 }
@@ -162,7 +172,7 @@ public final class Attribution {
         }
     }
 
-    /** Ends the withholding, because no statement that the reasoner reads is shared any longer. */
+    /** Releases all withheld descriptions, because the reasoner no longer reads any shared statement. */
     public void release() {
         withheld.forEach(listener);
         withheld.clear();

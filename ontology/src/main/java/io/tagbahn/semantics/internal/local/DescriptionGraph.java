@@ -22,7 +22,7 @@ import org.apache.jena.util.iterator.WrappedIterator;
  */
 public final class DescriptionGraph extends GraphBase implements TripleCounts {
 
-    /** A subject with more triples than this is not scanned if the index of objects has fewer candidates. */
+    /** If a subject has more triples than this, a search uses the index of objects when that has fewer candidates. */
     private static final int SCANNED_MAX = 32;
 
     private final Graph shared;
@@ -51,14 +51,16 @@ public final class DescriptionGraph extends GraphBase implements TripleCounts {
         this.byPredicate = byPredicate;
     }
 
-    /** Returns the triples that a graph stores. They have all of its terms. */
+    /** Returns the triples that a graph stores, without its transitive closure. All of its terms occur in them. */
     public static Iterator<Triple> stored(Graph graph) {
         return graph instanceof DescriptionGraph described
                 ? Iter.concat(stored(described.shared), Iter.flatMap(described.bySubject.values(), List::iterator))
                 : TransitiveGraph.stored(graph).find();
     }
 
-    /** Replaces the shared triples of a graph with a view of them. A graph without descriptions has only shared triples. */
+    /**
+     * Replaces the shared triples of a graph with a view of them. A graph without descriptions has only shared triples.
+     */
     static Graph mapShared(Graph graph, UnaryOperator<Graph> view) {
         if (graph instanceof GraphView renamed) {
             return renamed.over(mapShared(renamed.base(), view));

@@ -109,7 +109,7 @@ public final class FactGroups {
     /** Returns all facts, except those of some descriptions. */
     public List<String> without(Predicate<String> isLeftOut) {
         List<String> all = new ArrayList<>(shared);
-        // Nearly sorted, which spares a run most comparisons.
+        // A nearly sorted list makes the later sort cheap.
         new TreeMap<>(described)
                 .forEach((description, owned) -> all.addAll(isLeftOut.test(description) ? List.of() : owned));
         return all;
@@ -127,7 +127,7 @@ public final class FactGroups {
         return described.containsKey(description) && !incomplete.contains(description);
     }
 
-    /** Names the descriptions that are not whole. */
+    /** Returns messages about the incomplete descriptions. */
     public List<String> diagnostics() {
         return WholeDescriptions.diagnostics(
                 incomplete, description -> of(description).size());

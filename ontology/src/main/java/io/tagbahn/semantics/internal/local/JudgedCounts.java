@@ -6,7 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A counting Bloom filter, which yields {@link JudgedDescriptions} without hashing the unchanged descriptions again. Not thread-safe.
+ * A counting Bloom filter, which yields {@link JudgedDescriptions} without hashing the unchanged descriptions again.
+ * Not thread-safe.
  */
 public final class JudgedCounts {
 
@@ -15,7 +16,11 @@ public final class JudgedCounts {
     private long[] words = {};
     private JudgedDescriptions filter = JudgedDescriptions.NOT_READ;
 
-    /** Returns the filter of these descriptions, of which there is one set for each namespace. */
+    /**
+     * Returns the filter of these descriptions.
+     *
+     * @param sets one set of descriptions for each namespace
+     */
     public JudgedDescriptions update(List<PersistentMap<String, String>> sets) {
         if (sets.equals(counted)) {
             return filter;

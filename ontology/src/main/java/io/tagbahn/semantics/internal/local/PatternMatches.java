@@ -9,8 +9,8 @@ import org.apache.jena.util.iterator.ExtendedIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The terms that match one end of a triple pattern. Testing many terms against a {@link TransitiveGraph} would search its
- * hierarchy once for each term, whereas this class searches it once for all of them. Not thread-safe.
+ * The terms that match one end of a triple pattern. Testing many terms against a {@link TransitiveGraph} would search
+ * its hierarchy once for each term, whereas this class searches it once for all of them. Not thread-safe.
  */
 public final class PatternMatches {
 

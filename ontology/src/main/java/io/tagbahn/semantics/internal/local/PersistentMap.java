@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable hash trie. An update shares the unchanged branches, so it takes logarithmic time and leaves readers their version.
- * The values are ordered by the hash codes of their keys, whatever the order of the updates. A map equals only itself.
+ * An immutable hash trie. An update shares the unchanged branches, so it takes logarithmic time and does not affect
+ * readers of the old map. The values are ordered by the hash codes of their keys, whatever the order of the updates. A
+ * map equals only itself.
  */
 public final class PersistentMap<K, V> {
 
@@ -122,7 +123,9 @@ public final class PersistentMap<K, V> {
         };
     }
 
-    /** Visits the keys that only one of two maps has, or whose values differ. It skips the branches that the maps share. */
+    /**
+     * Visits the keys that only one of two maps has, or whose values differ. It skips the branches that the maps share.
+     */
     public void forEachDifference(PersistentMap<K, V> other, Consumer<K> action) {
         if (this == other) {
             return;

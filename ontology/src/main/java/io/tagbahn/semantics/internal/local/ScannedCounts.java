@@ -11,7 +11,7 @@ import org.apache.jena.graph.Triple;
 /** Counts the triples of a graph that keeps no statistics. Thread-safe. */
 final class ScannedCounts implements TripleCounts {
 
-    /** Smaller counts are not cached, so the caches stay much smaller than the graph, whatever values the queries have. */
+    /** Smaller counts are not cached, which keeps the caches much smaller than the graph for any queries. */
     private static final int CACHED_MIN = 8;
 
     private final Graph graph;

@@ -19,8 +19,8 @@ import org.apache.jena.graph.Triple;
 import org.apache.jena.vocabulary.RDFS;
 
 /**
- * The stated triples that all descriptions share. Local rules only follow triples from subject to object, so a run needs just those that
- * its descriptions and rules lead to, however large the ontologies are. Immutable.
+ * The stated triples that all descriptions share. Local rules only follow triples from subject to object, so a run
+ * needs only the triples that its descriptions and rules lead to, however large the ontologies are. Immutable.
  */
 public final class SharedTriples {
 

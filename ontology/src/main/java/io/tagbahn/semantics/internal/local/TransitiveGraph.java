@@ -17,8 +17,8 @@ import org.apache.jena.graph.impl.GraphBase;
 import org.apache.jena.util.iterator.ExtendedIterator;
 
 /**
- * A view of a graph in which some predicates are transitive. It follows their edges when it is asked, because the closure of a hierarchy is
- * many times its size. Thread-safe while the graph does not change.
+ * A view of a graph in which some predicates are transitive. It follows their edges when it is asked, because the
+ * closure of a hierarchy is many times its size. Thread-safe while the graph does not change.
  */
 public final class TransitiveGraph extends GraphBase {
 
@@ -46,8 +46,8 @@ public final class TransitiveGraph extends GraphBase {
     }
 
     /**
-     * Returns a view of a graph that runs the meter for each edge that it follows. A search can follow many edges without
-     * yielding a triple, so its caller cannot measure that work. The meter ends a search by throwing.
+     * Returns a view of a graph that runs the meter for each edge that it follows. A search can follow many edges
+     * without yielding a triple, so its caller cannot measure that work. The meter ends a search by throwing.
      */
     public static Graph metered(Graph graph, Runnable meter) {
         return DescriptionGraph.mapShared(
@@ -57,7 +57,7 @@ public final class TransitiveGraph extends GraphBase {
                         : shared);
     }
 
-    /** Returns whether a graph follows the edges of a predicate when it is asked. */
+    /** Returns whether a graph computes the transitive closure of a predicate on demand. */
     public static boolean isTransitive(Graph graph, Node predicate) {
         if (graph instanceof GraphView renamed) {
             return isTransitive(renamed.base(), predicate);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The data structures with which a changed description costs only its own work, while readers keep a consistent version. */
+/**
+ * The data structures for incremental reasoning. A change of a description costs time only in proportion to its own
+ * size, and readers keep a consistent version.
+ */
 @NullMarked
 package io.tagbahn.semantics.internal.local;
 

@@ -89,7 +89,10 @@ final class Explanation {
         }
     }
 
-    /** A path upwards from a leaf: its link, and the axioms from the parent on, which take this many steps between classes. */
+    /**
+     * A path upwards from a leaf: its link, and the axioms from the parent on, which take this many steps between
+     * classes.
+     */
     private record LeafPath(Leaves.Link link, List<Integer> rest, int steps) {}
 
     private LeafPath shortest(Stream<Leaves.Link> links, Iri top) {

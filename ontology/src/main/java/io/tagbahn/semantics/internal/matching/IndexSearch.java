@@ -88,7 +88,10 @@ final class IndexSearch {
         return result(query, bestFirst(query, patterns, Integer.MAX_VALUE), List.of(), List.of());
     }
 
-    /** @param inGroups the positions that select only some hosts of their tags, which later positions may therefore repeat */
+    /**
+     * @param inGroups the positions of the providers that select only some hosts of their tags. A later provider may
+     *     select the same tags again.
+     */
     MatchResult select(List<String> providers, Set<Integer> inGroups, int tagsMax) {
         List<Match> matches = new ArrayList<>();
         Set<String> taken = new HashSet<>();
@@ -122,7 +125,8 @@ final class IndexSearch {
             diagnostics.add(Diagnostic.hint(
                     isDescribed(first)
                             ? shown
-                                    + " matches only if the statements of several versions or copies are combined, so none of its hosts does"
+                                    + " matches only if the statements of several versions or copies are combined, "
+                                    + "so none of its hosts does"
                             : "no host offers any value of ?provider, such as " + shown));
         }
         return withReasonerHints(diagnostics);

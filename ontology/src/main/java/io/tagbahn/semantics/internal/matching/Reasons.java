@@ -142,7 +142,7 @@ public final class Reasons {
         return (TAKES_AN.matcher(object).lookingAt() ? "is an " : "is a ") + object;
     }
 
-    /** Shows the IRI of a concept that its short name would not tell from another. */
+    /** Returns a concept's short name, or its IRI if another concept in the sentence has the same short name. */
     private static String shown(String term, Map<String, Long> conceptsByName) {
         String name = name(term);
         boolean isClear = PlainNames.isTerm(term) || (!name.isEmpty() && conceptsByName.getOrDefault(name, 1L) == 1);

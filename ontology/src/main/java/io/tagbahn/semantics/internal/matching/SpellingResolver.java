@@ -18,15 +18,15 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Writes out the short and prefixed names in what a person has typed. A name may be that of a term in an ontology, or of one
- * that occurs only in registered tags. Pass those to {@link #see}, and then call {@link #resolve}. Not thread-safe.
+ * Expands the short and prefixed names in a user's input. A name may be that of a term in an ontology, or of one that
+ * occurs only in registered tags. Pass those to {@link #see}, and then call {@link #resolve}. Not thread-safe.
  */
 public final class SpellingResolver {
 
     /** The most terms that are kept for one name and position. */
     private static final int CANDIDATES_MAX = 100;
 
-    /** Tells an IRI such as {@code mailto:ops@shop.example} from a name whose prefix is misspelt. */
+    /** Distinguishes an IRI such as {@code mailto:ops@shop.example} from a name whose prefix is misspelt. */
     private static final Pattern IRI_SIGN = Pattern.compile(":[^:@/]*+[:@/]");
 
     /** What the texts are needed for. */
@@ -37,7 +37,7 @@ public final class SpellingResolver {
         QUERY
     }
 
-    /** Where a term occurs in a tag, in the order in which a name on its own is sought. */
+    /** Where a term occurs in a tag. A name on its own is looked up in this order. */
     private enum Position {
         ALONE("%s"),
         PREDICATE("* <%s> *"),
@@ -216,10 +216,13 @@ public final class SpellingResolver {
                 .or(() -> known(name))
                 .or(() -> expanded.size() == 1 ? Optional.of(expanded.getFirst()) : Optional.empty())
                 .or(() -> expanded.isEmpty() && IRI_SIGN.matcher(name).find() ? Concepts.iri(name) : Optional.empty())
-                .orElseGet(() -> concepts.term(name.startsWith(":") ? withoutPrefix(name) : name)); // reports why
+                .orElseGet(() -> concepts.term(name.startsWith(":") ? withoutPrefix(name) : name)); // always throws
     }
 
-    /** Returns the registered terms that a name stands for. The ontologies and the name's prefix rule out namesakes. */
+    /**
+     * Returns the registered terms that a name stands for. The ontologies and the name's prefix rule out other terms
+     * with the same short name.
+     */
     private List<Iri> candidates(String name, Position position) {
         Optional<Iri> known = known(name);
         Set<Iri> found = registered.getOrDefault(new Use(withoutPrefix(name), position), Set.of());

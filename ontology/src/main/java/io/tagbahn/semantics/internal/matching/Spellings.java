@@ -19,7 +19,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Abbreviates tags and patterns for people to read. {@link SpellingResolver} turns the labels back. */
+/** Abbreviates tags and patterns for people to read. {@link SpellingResolver} expands the labels again. */
 public final class Spellings {
 
     /** The prefixes that no ontology has to declare. */
@@ -57,7 +57,10 @@ public final class Spellings {
         return DescriptionText.withOriginalNames(term.ntriples());
     }
 
-    /** Returns the last segment of a term's original IRI. A node without one is named after its provider, as in {@code _:acme.b0}. */
+    /**
+     * Returns the last segment of a term's original IRI. A node without one is named after its provider, as in
+     * {@code _:acme.b0}.
+     */
     static String shortName(Iri term) {
         Optional<Iri> original = original(term);
         if (original.isPresent()) {
@@ -128,7 +131,7 @@ public final class Spellings {
             return true;
         }
         try {
-            // The axioms of a taxonomy have a URN for each plain name, which people know only by that name.
+            // A taxonomy gives each plain name a URN, which users know only by that name.
             return !PlainNames.isTerm(term.value()) && !concepts.term(word).equals(term);
         } catch (InvalidArgument e) {
             return !UnknownName.caused(e);

@@ -79,7 +79,10 @@ public final class TagIndex {
         return false;
     }
 
-    /** Returns an index of the same tags under another closure. If only some leaves differ, only their tags are indexed again. */
+    /**
+     * Returns an index of the same tags under another closure. If only some leaves differ, only their tags are indexed
+     * again.
+     */
     public TagIndex on(TermClosure other) {
         if (other.terms().equals(closure.terms())) {
             Set<String> affected = new HashSet<>();
@@ -166,7 +169,9 @@ public final class TagIndex {
         return tryMatch(query, limit, stepsMax, tag -> true);
     }
 
-    /** @param isInUse false for a tag that no instance has any longer. It still matches, but the diagnostics ignore it. */
+    /**
+     * @param isInUse false for a tag that no instance has any longer. It still matches, but the diagnostics ignore it.
+     */
     public Optional<MatchResult> tryMatch(MatchQuery query, int limit, int stepsMax, Predicate<String> isInUse) {
         try {
             WorkLimit work = stepsMax == Integer.MAX_VALUE ? WorkLimit.NONE : new WorkLimit(stepsMax);
@@ -176,7 +181,7 @@ public final class TagIndex {
         }
     }
 
-    /** Like {@link #match}, without the query's limit and without the diagnostics, which take long if nothing matches. */
+    /** Like {@link #match}, without the query's limit and the diagnostics, which take long if nothing matches. */
     public MatchResult matchAll(MatchQuery query) {
         return search(WorkLimit.NONE).matchAll(query);
     }
@@ -213,7 +218,8 @@ public final class TagIndex {
     }
 
     /**
-     * Builds a new segment from the loose tags, merging in each smallest segment that is less than twice their number.
+     * Builds a new segment from the loose tags. The smallest segment is merged into it for as long as that has fewer
+     * than twice as many tags.
      */
     private List<Segment> merge(List<Segment> parts, List<String> loose) {
         List<Segment> rest = new ArrayList<>(parts);

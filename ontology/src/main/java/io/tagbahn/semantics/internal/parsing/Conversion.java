@@ -144,7 +144,7 @@ public final class Conversion {
                 lenient(format, XmlRepair.repaired(expanded.text(), warnings, meter), expanded.datatypes()), format));
     }
 
-    /** A strict parse of JSON-LD drops triples in silence, so its result is compared with a lenient one. */
+    /** A strict parse of JSON-LD silently drops triples, so its result is compared with that of a lenient one. */
     private Result json() {
         meter.limitWork(bytes.length);
         JsonPrecheck.check(text, limits.nestingMax(), RdfDocument.lang(format), base, meter);

@@ -374,7 +374,7 @@ final class RdfDocument {
             return true;
         }
 
-        /** A JSON-LD context can turn a value that its author meant as text, such as the unit {@code %}, into an IRI. */
+        /** A JSON-LD context can turn a value that was meant as text, such as the unit {@code %}, into an IRI. */
         private boolean mayBeText(Node node, Triple triple) {
             return format == SourceFormat.JSON_LD
                     && node.isURI()

@@ -45,8 +45,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A concept becomes an {@code owl:Class}. Its parents, services and tags become {@code rdfs:subClassOf} axioms, the
  * last two about the terms of {@link PlainNames}. {@code concept-tags} adds each concept's name to its tags, so a node
- * or client that has never heard of that key infers the same matches from the Turtle. For the same reason, a former name
- * ({@code was}) becomes an equivalent class with {@code owl:deprecated true}. Each equivalence is repeated as {@link MutualSubclasses}.
+ * or client that has never heard of that key infers the same matches from the Turtle. For the same reason, a former
+ * name ({@code was}) becomes an equivalent class with {@code owl:deprecated true}. Each equivalence is repeated as
+ * {@link MutualSubclasses}.
  */
 public final class Taxonomy {
 

@@ -20,7 +20,9 @@ public final class TaxonomyLength {
 
     private TaxonomyLength() {}
 
-    /** Returns false if the start of the file leaves its format open, as that of JSON does. */
+    /**
+     * Returns whether a file is a taxonomy above the limit. False if its start does not show the format, as with JSON.
+     */
     public static boolean isExceeded(Path file) {
         try {
             if (!Files.isRegularFile(file) || Files.size(file) <= Taxonomy.CHARS_MAX) {

@@ -34,8 +34,9 @@ public final class VocabularyLint {
 
     private static final List<Standard> STANDARDS = List.of(
             new Standard("rdf", Vocabulary.RDF, """
-                    Alt Bag CompoundLiteral HTML JSON List PlainLiteral Property Seq Statement XMLLiteral dirLangString
-                    direction first langRange langString language nil object predicate reifies rest subject type value"""),
+                    Alt Bag CompoundLiteral HTML JSON List PlainLiteral Property Seq Statement XMLLiteral
+                    dirLangString direction first langRange langString language nil object predicate reifies rest
+                    subject type value"""),
             new Standard("rdfs", Vocabulary.RDFS, """
                     Class Container ContainerMembershipProperty Datatype Literal Proposition Resource comment domain
                     isDefinedBy label member range seeAlso subClassOf subPropertyOf"""),

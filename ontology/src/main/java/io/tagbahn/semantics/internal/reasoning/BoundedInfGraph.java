@@ -44,8 +44,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Jena's hybrid rule engine (RETE forward, tabled backward), metered by a {@link ReasoningBudget}.
  *
- * <p>Jena's engines have no limits and ignore interrupts. Metering the data graph is not enough, because joins and tabled
- * goals can loop without reading it. These subclasses hook into every place where an engine loops or stores a result.
+ * <p>Jena's engines have no limits and ignore interrupts. Metering the data graph is not enough, because joins and
+ * tabled goals can loop without reading it. These subclasses hook into every place where an engine loops or stores a
+ * result.
  */
 final class BoundedInfGraph extends FBRuleInfGraph implements Entailment {
 
@@ -58,7 +59,9 @@ final class BoundedInfGraph extends FBRuleInfGraph implements Entailment {
     /** Memory of a suspended backward rule, in facts. */
     private static final int CONSUMER_FACTS = 3;
 
-    /** Nested functors can double with each step. This leaves room for many of the longest values that a tag can have. */
+    /**
+     * Nested functors can double with each step. This leaves room for many of the longest values that a tag can have.
+     */
     private static final int FUNCTOR_CHARS_MAX = 16 * Tag.BYTES_MAX;
 
     private final ReasoningBudget budget;
@@ -181,7 +184,7 @@ final class BoundedInfGraph extends FBRuleInfGraph implements Entailment {
         /** If any rule retracts triples, Jena queues the matches of all rules instead of firing them at once. */
         private final boolean queuesMatches;
 
-        /** The pairs that the last edge of a hierarchy has yet to add. */
+        /** The pairs of the last hierarchy edge that have yet to be added to the network. */
         private Iterator<Triple> newPairs = Collections.emptyIterator();
 
         ForwardEngine(List<Rule> ruleList) {
@@ -235,7 +238,7 @@ final class BoundedInfGraph extends FBRuleInfGraph implements Entailment {
             }
         }
 
-        /** Returns whether a pattern would match a whole hierarchy, which a join then looks up instead of storing it. */
+        /** Returns whether a pattern would match a whole hierarchy, so that a join looks it up and stores nothing. */
         private boolean isLookedUp(ClauseEntry clause, Rule rule) {
             return clause instanceof TriplePattern pattern
                     && pattern.getSubject().isVariable()
@@ -308,7 +311,7 @@ final class BoundedInfGraph extends FBRuleInfGraph implements Entailment {
         }
     }
 
-    /** Joins each match with the other side, and forgets it. */
+    /** A side of a join that matches each binding against the other side, but does not store it. */
     private static final class UnstoredSide extends RETEQueue {
         UnstoredSide(List<Byte> sharedVariables) {
             super(sharedVariables);

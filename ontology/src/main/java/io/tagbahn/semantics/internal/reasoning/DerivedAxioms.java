@@ -28,7 +28,8 @@ import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 
 /**
- * Reduces a reasoner's conclusions to the axioms that a {@link TermClosure} does not already imply (a transitive reduction).
+ * Reduces a reasoner's conclusions to the axioms that a {@link TermClosure} does not already imply (a transitive
+ * reduction).
  *
  * <p>Without the reduction every ancestor would be one step away, and distances could no longer rank matches. Trivial
  * conclusions are dropped too: reflexive ones, those about RDF, RDFS and OWL terms, and those about unsatisfiable
@@ -42,7 +43,8 @@ final class DerivedAxioms {
             Set.of(AxiomKind.INTERSECTION_OF, AxiomKind.UNION_OF, AxiomKind.SYMMETRIC);
 
     /**
-     * What a whole run has found out about the shared terms. A run over some descriptions sees too little of the ontologies to find it again.
+     * The hierarchy of the shared terms, as a whole run has found it. A run over some descriptions sees too little of
+     * the ontologies to compute it again.
      *
      * @param entailed the broader terms of each term, by the stated axioms and all conclusions
      * @param compiled the same, by the stated axioms and the conclusions that were kept
@@ -69,7 +71,10 @@ final class DerivedAxioms {
 
     private final Map<String, Integer> depths = new HashMap<>();
 
-    /** @param isSubject selects the terms whose axioms are wanted; the shared order stands in for the axioms of the others */
+    /**
+     * @param isSubject selects the terms whose axioms are wanted; the shared order stands in for the axioms of the
+     *     others
+     */
     DerivedAxioms(
             Graph data, Entailment inferred, SharedOrder shared, Predicate<String> isSubject, ReasoningBudget budget) {
         this.isSubject = isSubject;

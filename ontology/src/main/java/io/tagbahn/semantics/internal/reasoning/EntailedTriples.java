@@ -24,8 +24,8 @@ final class EntailedTriples {
                 .forEach(triple -> {
                     budget.charge(1);
                     Node object = triple.getObject();
-                    // Equal literals share one node. Other triples are not copied, because a local reasoning keeps its
-                    // input too.
+                    // Equal literals share one node. Other triples are not copied, because local reasoning also keeps
+                    // its input.
                     Node equal = object.isLiteral() ? literals.putIfAbsent(object, object) : null;
                     if (!triple.getSubject().isLiteral()) {
                         target.accept(

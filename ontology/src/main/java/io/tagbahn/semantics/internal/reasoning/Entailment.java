@@ -11,18 +11,27 @@ import org.apache.jena.graph.Triple;
 import org.apache.jena.util.iterator.ExtendedIterator;
 import org.apache.jena.vocabulary.RDFS;
 
-/** What a reasoner concludes from some data, without most of the closure of the hierarchies. Used on the reasoner's thread. */
+/**
+ * What a reasoner concludes from some data, without most of the closure of the hierarchies. Used on the reasoner's
+ * thread.
+ */
 interface Entailment {
 
     List<Node> HIERARCHIES = List.of(RDFS.Nodes.subPropertyOf, RDFS.Nodes.subClassOf);
 
-    /** Returns the triples with the predicate of an axiom. It may leave out those that a {@link TermClosure} of the others implies. */
+    /**
+     * Returns the triples with the predicate of an axiom. It may leave out those that a {@link TermClosure} of the
+     * others implies.
+     */
     ExtendedIterator<Triple> axioms(Node predicate);
 
-    /** Returns the triples from which the {@link #view} yields all. */
+    /** Returns the triples from which the {@link #view} yields all conclusions. */
     ExtendedIterator<Triple> triples();
 
-    /** Returns what makes a {@link TransitiveGraph} of those triples. It does not keep this entailment in memory. */
+    /**
+     * Returns a function that wraps those triples in a {@link TransitiveGraph}. The function holds no reference to this
+     * entailment.
+     */
     UnaryOperator<Graph> view();
 
     /** The entailment of a model without a reasoner. */

@@ -105,7 +105,7 @@ public final class FactInput {
         Statement fact = (Statement) Tag.parse(spelling);
         Triple triple = TagTriples.tripleOf(fact, nodes);
         Node object = triple.getObject();
-        // A description keeps such a fact, or else a rule about its absence would select the provider.
+        // A description keeps an ill-typed fact. Otherwise a rule that tests for its absence would select the provider.
         if (object.isLiteral() && !TagTriples.isComparable(object) && !OwnedIri.isOwned(fact.subject())) {
             illTyped.add(spelling);
             return Optional.empty();
@@ -127,7 +127,10 @@ public final class FactInput {
         return descriptions;
     }
 
-    /** Returns the descriptions to which an ontology refers by their original IRIs, for rules that may follow such a fact. */
+    /**
+     * Returns the descriptions to which an ontology refers by their original IRIs, for rules that may follow such a
+     * fact.
+     */
     Set<String> referredTo() {
         return repeated.orElseThrow().referredTo();
     }

@@ -18,8 +18,8 @@ import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 
 /**
- * The transitive closure of one predicate, for the rule engine. Unlike Jena's cache, it meters its memory, and also takes the edges that
- * rules conclude. Not thread-safe.
+ * The transitive closure of one predicate, for the rule engine. Unlike Jena's cache, it meters its memory, and also
+ * takes the edges that rules conclude. Not thread-safe.
  */
 final class HierarchyCache {
 
@@ -41,7 +41,10 @@ final class HierarchyCache {
         return above.getOrDefault(lower, Set.of()).contains(upper);
     }
 
-    /** Returns the new pairs of an edge, and adds each as it is reached. Use them up before the next edge. */
+    /**
+     * Returns the new pairs of an edge. Each is added as the iterator reaches it, so exhaust the iterator before adding
+     * the next edge.
+     */
     Iterator<Triple> add(Node from, Node to) {
         if (contains(from, to)) {
             return Collections.emptyIterator();

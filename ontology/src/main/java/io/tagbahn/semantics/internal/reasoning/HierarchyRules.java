@@ -21,14 +21,15 @@ import org.apache.jena.reasoner.rulesys.Rule;
 import org.apache.jena.vocabulary.RDFS;
 
 /**
- * Takes over the standard rules that would store a join, a rule or a goal for each pair of a hierarchy, and answers from a {@link HierarchyCache}
- * instead. Rules that retract triples run as they are, because a cache only grows. Not thread-safe.
+ * Replaces the standard rules that would store a join, a rule or a goal for each pair of a hierarchy, and answers from
+ * a {@link HierarchyCache} instead. If any rule retracts triples, nothing is replaced, because a cache only grows. Not
+ * thread-safe.
  */
 final class HierarchyRules {
 
     private static final String NAMESPACE = "urn:tagbahn:reasoning:";
 
-    /** The subclasses that forward rules know, and those of them that are also superclasses. */
+    /** Internal predicates: for the subclasses that forward rules know, and for those that are also superclasses. */
     private static final Node UNDER = NodeFactory.createURI(NAMESPACE + "under");
 
     private static final Node MUTUALLY_UNDER = NodeFactory.createURI(NAMESPACE + "mutuallyUnder");
@@ -39,7 +40,7 @@ final class HierarchyRules {
                             shapeOf("[(?a <%1$s> ?b) (?b <%1$s> ?c) -> (?a <%1$s> ?c)]".formatted(predicate.getURI())),
                     predicate -> predicate));
 
-    /** The two forms of rdfs9, each with the predicate that has the subclasses that it sees. */
+    /** The two forms of rdfs9, each with the predicate under which it finds subclasses. */
     private static final Map<List<Object>, Node> INHERITING = Map.of(
             shapeOf("[(?x rdfs:subClassOf ?y) -> [(?a rdf:type ?y) <- (?a rdf:type ?x)]]"),
             UNDER,
@@ -114,7 +115,10 @@ final class HierarchyRules {
         return remaining;
     }
 
-    /** Returns OWL's rule for equivalent classes, if the rules had it. Its form depends on whether backward rules add subclasses. */
+    /**
+     * Returns OWL's rule for equivalent classes, if the rules had it. Its form depends on whether backward rules add
+     * subclasses.
+     */
     Optional<Rule> equivalence(boolean isCacheComplete) {
         return equivalence.map(rule -> isCacheComplete
                 ? Rule.parseRule("[(?p owl:equivalentClass ?q) <- (?p <" + MUTUALLY_UNDER.getURI() + "> ?q)]")

@@ -20,8 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 /**
- * Follows the facts of one namespace. If the rules are {@linkplain RuleLocality local} and only descriptions have changed, Jena runs on just
- * those. Otherwise it runs on everything. The answers are the same either way. Used by one thread at a time.
+ * Keeps the conclusions from the facts of one namespace up to date. If the rules are {@linkplain RuleLocality local}
+ * and only descriptions have changed, Jena runs on just those. Otherwise it runs on everything. The answers are the
+ * same either way. Used by one thread at a time.
  */
 public final class IncrementalReasoner {
 
@@ -43,7 +44,10 @@ public final class IncrementalReasoner {
     private Optional<String> obstacle = Optional.empty();
     private long wholeRuns;
 
-    /** Local runs reuse a thread. A JVM starts one thread at a time, so on a busy machine a start delays every other one, such as that for a call's retry. */
+    /**
+     * Local runs reuse a thread. A JVM starts only one thread at a time, so on a busy machine each start delays other
+     * starts, such as that for a call's retry.
+     */
     private final ExecutorService threads;
 
     /** @param idleTime how long the reasoner's thread waits for the next change */
@@ -73,7 +77,7 @@ public final class IncrementalReasoner {
     /**
      * Applies changes, and finds out which shared statements belong to each description, if that can affect an answer.
      *
-     * @return a tag of each description for which that takes the record of a host; pass the records to {@link #learn}
+     * @return a tag of each description that needs the registration of a host; pass the registrations to {@link #learn}
      */
     public List<String> attribute(TagReasoner reasoner, boolean withGraph, Map<String, Boolean> changes) {
         apply(reasoner, changes);
@@ -88,20 +92,26 @@ public final class IncrementalReasoner {
         return List.of();
     }
 
-    /** @param record the canonical spellings of all tags of one host that state facts */
+    /**
+     * Reads the registration of one host.
+     *
+     * @param record the canonical spellings of all its tags that state facts
+     */
     public void learn(Collection<String> record) {
         attribution.learn(record);
     }
 
-    /** Returns a tag of each description that the reasoner leaves out until it has the record of a host. */
+    /** Returns a tag of each description that the reasoner leaves out until it has the registration of a host. */
     public List<String> awaitedTags() {
         return attribution.awaitedTags();
     }
 
     /**
-     * Applies changes, and runs the reasoner. Blocks until it finishes or reaches a limit. The changes are kept even if it fails.
+     * Applies changes, and runs the reasoner. Blocks until it finishes or reaches a limit. The changes are kept even if
+     * it fails.
      *
-     * @param changes canonical spellings of tags that {@linkplain TagReasoner#isFact state facts}, and whether each exists now
+     * @param changes canonical spellings of tags that {@linkplain TagReasoner#isFact state facts}, and whether each
+     *     exists now
      * @param memory creates the budget of a run, given the bytes that earlier runs have left in memory
      * @throws io.tagbahn.model.InvalidArgument if a limit is exceeded or a rule fails
      */

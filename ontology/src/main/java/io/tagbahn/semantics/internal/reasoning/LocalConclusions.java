@@ -41,18 +41,18 @@ import org.apache.jena.graph.Triple;
 import org.apache.jena.rdf.model.ModelFactory;
 
 /**
- * The conclusions of local rules, divided into a shared part and one part for each description, which a run over that description alone can
- * replace. Not thread-safe, but each version that it returns is immutable.
+ * The conclusions of local rules, divided into a shared part and one part for each description, which a run over that
+ * description alone can replace. Not thread-safe, but each version that it returns is immutable.
  *
- * <p>A description is <em>pinned</em> to the shared part if it can affect anything but itself: something else refers to it, its nodes
- * are not {@link Leaves}, or a builtin fails on it, which every answer reports.
+ * <p>A description is <em>pinned</em> to the shared part if it can affect anything but itself: something else refers to
+ * it, its nodes are not {@link Leaves}, or a builtin fails on it, which every answer reports.
  */
 final class LocalConclusions {
 
     /**
-     * What must be removed with a description.
+     * The conclusions that belong to one description, and are removed with it.
      *
-     * @param size its memory, in the facts of a {@link ReasoningBudget}
+     * @param size their memory, in the facts of a {@link ReasoningBudget}
      */
     private record Part(List<Node> subjects, List<String> leaves, long size) {}
 
@@ -178,7 +178,8 @@ final class LocalConclusions {
     }
 
     /**
-     * Runs the reasoner over the changed descriptions. If it fails or returns a reason, the conclusions stay as they were.
+     * Runs the reasoner over the changed descriptions. If it fails or returns a reason, the conclusions stay as they
+     * were.
      *
      * @return the reason why a whole run is needed instead, if it is
      */

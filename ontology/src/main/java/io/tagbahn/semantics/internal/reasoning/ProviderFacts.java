@@ -29,13 +29,19 @@ import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.riot.out.NodeFmtLib;
 
-/** Lists what a reasoner knows about the providers of one host: what is stated, what it concludes, and which tags it leaves out. */
+/**
+ * Lists what a reasoner knows about the providers of one host: what is stated, what it concludes, and which tags it
+ * leaves out.
+ */
 public final class ProviderFacts {
 
     /** The most lines of each kind. */
     private static final int LINES_MAX = 200;
 
-    /** The IRIs of its other nodes extend the IRI of a provider, so it comes first if the closing bracket is ignored. */
+    /**
+     * Sorts a provider before its other nodes. Their IRIs extend the provider's, so it is enough to ignore the closing
+     * bracket.
+     */
     private static final Comparator<String> PROVIDER_FIRST = Comparator.comparing(line -> line.replace("> ", " "));
 
     private final TermClosure closure;

@@ -31,8 +31,9 @@ import org.apache.jena.vocabulary.RDF;
 import org.apache.jena.vocabulary.RDFS;
 
 /**
- * The conclusions of Jena's RDFS reasoner, except that domains and ranges assign no types. They need no rule engine, because each follows from
- * one triple and the hierarchy above one of its terms. The comments name the rules in Jena's {@code rdfs-fb-tgc-noresource.rules}.
+ * The conclusions of Jena's RDFS reasoner, except that domains and ranges assign no types. They need no rule engine,
+ * because each follows from one triple and the hierarchy above one of its terms. The comments name the rules in Jena's
+ * {@code rdfs-fb-tgc-noresource.rules}.
  */
 final class RdfsEntailment implements Entailment {
 
@@ -54,12 +55,13 @@ final class RdfsEntailment implements Entailment {
     /** The superproperties of each hierarchy's own predicate. */
     private final Map<Node, Set<Node>> aboveHierarchies = new HashMap<>();
 
-    /** Whether a superproperty of {@code rdf:type} needs them. */
+    /** Whether inherited types are stored, which a superproperty of {@code rdf:type} needs. */
     private final boolean storesInheritedTypes;
 
     /**
      * @param rules supply the axioms of RDFS
-     * @param registry adds to the {@link #triples}; a closure knows that hierarchy already
+     * @param registry the registry's further axioms. They affect only {@link #triples}, because a closure already has
+     *     them.
      */
     RdfsEntailment(Graph data, List<Rule> rules, Optional<RegistryHierarchy> registry, ReasoningBudget budget) {
         this.registry = registry;
@@ -118,7 +120,10 @@ final class RdfsEntailment implements Entailment {
                 .forEach(property -> add(Triple.create(property, SUBPROPERTY, RDFS.member.asNode())));
     }
 
-    /** A subproperty of {@code rdfs:subClassOf} or {@code rdfs:subPropertyOf} adds edges, which may declare further such aliases. */
+    /**
+     * A subproperty of {@code rdfs:subClassOf} or {@code rdfs:subPropertyOf} adds edges, which may declare further such
+     * aliases.
+     */
     private void resolveAliases() {
         int before;
         do {
@@ -195,7 +200,10 @@ final class RdfsEntailment implements Entailment {
         return found.andThen(shortcuts(TYPE, SUBCLASS)).andThen(ofOwnInstances);
     }
 
-    /** Returns whether a {@link TermClosure} ignores the conclusions about a term, and so would miss what is inherited through it. */
+    /**
+     * Returns whether a {@link TermClosure} ignores the conclusions about a term, and so would miss what is inherited
+     * through it.
+     */
     private boolean isIgnored(Node term) {
         return unsatisfiable.contains(term) || (term.isURI() ? Vocabulary.isReserved(term.getURI()) : !term.isBlank());
     }
@@ -248,7 +256,10 @@ final class RdfsEntailment implements Entailment {
         });
     }
 
-    /** Nobody looks for a provider under a term with which axioms are written, such as {@code owl:Class}. */
+    /**
+     * Leaves out the terms that RDFS already yields, and the terms of schemas such as {@code owl:Class}, under which
+     * nobody looks for a provider.
+     */
     private Set<Node> beyondRdfs(Set<Node> above, Node term, Node hierarchy) {
         above.removeIf(upper -> Facts.isSchemaTerm(upper.getURI()));
         if (!above.isEmpty()) {

@@ -58,7 +58,8 @@ final class ReasonerInput {
      * Merges the ontologies, without the axioms that the closure omits, so that the reasoner cannot bring them back.
      *
      * @param predicates those of the triples to merge
-     * @param readsLiterals the predicates whose literals a rule or a query can read; most of a public ontology is labels and comments
+     * @param readsLiterals the predicates whose literals a rule or a query can read; most of a public ontology is
+     *     labels and comments
      */
     static Graph merge(
             Collection<Ontology> ontologies,
@@ -104,7 +105,7 @@ final class ReasonerInput {
         return merged;
     }
 
-    /** Adds a triple. A container's member also gets {@code rdfs:member}, by which ARQ finds it without any reasoner. */
+    /** Adds a triple. A container's member also gets {@code rdfs:member}, so that ARQ finds it without a reasoner. */
     static void add(Graph data, Triple triple, ReasoningBudget budget) {
         data.add(triple);
         String predicate = triple.getPredicate().getURI();

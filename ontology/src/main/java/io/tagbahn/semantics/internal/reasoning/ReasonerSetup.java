@@ -39,11 +39,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rules, model and limits that a {@code Reasoning} has chosen, and a run of the reasoner with them. Immutable and thread-safe.
+ * The rules, model and limits that a {@code Reasoning} has chosen, and a run of the reasoner with them. Immutable and
+ * thread-safe.
  */
 public final class ReasonerSetup {
 
-    /** Users know this class by its wrapper. */
+    /** The logger has the name of the public class that wraps this one. */
     static final String LOGGER = "io.tagbahn.semantics.Reasoning";
 
     private static final Logger log = LoggerFactory.getLogger(LOGGER);
@@ -72,7 +73,7 @@ public final class ReasonerSetup {
     /** The rules that a run needs, and the predicates of the triples that they need. */
     record Plan(Optional<RuleSet> rules, boolean isRdfs, List<Node> predicates, Optional<RegistryHierarchy> hierarchy) {
 
-        /** Runs the rules, on the thread of the budget. {@link DerivedAxioms} describes the order and the subjects. */
+        /** Runs the rules on the budget's thread. See {@link DerivedAxioms} for {@code order} and {@code isSubject}. */
         Inference infer(
                 Graph data,
                 DerivedAxioms.SharedOrder order,
@@ -101,7 +102,7 @@ public final class ReasonerSetup {
     /**
      * A run over all ontologies and facts.
      *
-     * @param facts its memory, in the facts of a {@link ReasoningBudget}
+     * @param facts the run's memory, in the facts of a {@link ReasoningBudget}
      */
     record WholeRun(Plan plan, Inference inference, Derivation derivation, long facts) {}
 
@@ -184,7 +185,8 @@ public final class ReasonerSetup {
     }
 
     /**
-     * Returns a digest of everything but the limits, which is the same in every process. It ignores the labels of blank nodes.
+     * Returns a digest of everything but the limits, which is the same in every process. It ignores the labels of blank
+     * nodes.
      */
     public String fingerprint() {
         List<String> parts = new ArrayList<>(List.of("tags " + readsTags + ", model " + hasModel()));

@@ -18,8 +18,8 @@ import org.apache.jena.graph.Triple;
 import org.apache.jena.vocabulary.RDF;
 
 /**
- * Repeats facts under the IRIs that a description owns, for one run of a reasoner: what the ontologies say about its provider, and the
- * statements about its {@linkplain OwnStatements#copiesOf copied parts}. Not thread-safe.
+ * Copies facts to the IRIs that a description owns, for one run of a reasoner: what the ontologies say about its
+ * provider, and the statements about its {@linkplain OwnStatements#copiesOf copied parts}. Not thread-safe.
  */
 final class RepeatedFacts {
 
@@ -46,7 +46,10 @@ final class RepeatedFacts {
         return own.parts().containsKey(description) ? copies.computeIfAbsent(description, own::copiesOf) : Map.of();
     }
 
-    /** Makes a description's statement lead to its copy of a part, unless a rule or a restriction looks for that very IRI. */
+    /**
+     * Makes a description's statement lead to its copy of a part, unless a rule or a restriction looks for that very
+     * IRI.
+     */
     Triple redirect(Triple fact) {
         Node object = fact.getObject();
         if (own.parts().isEmpty() || !object.isURI() || fact.getPredicate().equals(RDF.Nodes.type)) {

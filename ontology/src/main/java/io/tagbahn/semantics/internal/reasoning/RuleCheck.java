@@ -64,9 +64,9 @@ final class RuleCheck {
             return Optional.of("unknown builtin '" + call.getName() + "'");
         }
         if (builtin instanceof Now) {
-            return Optional.of(
-                    "builtin '" + call.getName()
-                            + "' is not allowed, because rules run again only when facts change; let the provider state a fact instead");
+            return Optional.of("builtin '" + call.getName()
+                    + "' is not allowed, because rules run again only when facts change; "
+                    + "let the provider state a fact instead");
         }
         if (builtin.getArgLength() != 0 && builtin.getArgLength() != call.getArgLength()) {
             return Optional.of("builtin '" + call.getName() + "' takes " + builtin.getArgLength() + " arguments, not "

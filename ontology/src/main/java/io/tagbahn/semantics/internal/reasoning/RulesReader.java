@@ -109,12 +109,11 @@ public final class RulesReader {
     private void directive(String text) {
         if (text.toLowerCase(Locale.ROOT).startsWith("@include")) {
             Matcher include = INCLUDE.matcher(text);
-            included.add(
-                    StandardRules.named(include.matches() ? argument(include) : "")
-                            .orElseThrow(
-                                    () -> error(
-                                            line,
-                                            "@include is not allowed, except for <RDFS>, <OWLMicro>, <OWLMini> and <OWL>; copy the rules into this file")));
+            included.add(StandardRules.named(include.matches() ? argument(include) : "")
+                    .orElseThrow(() -> error(
+                            line,
+                            "@include is not allowed, except for <RDFS>, <OWLMicro>, <OWLMini> and <OWL>; "
+                                    + "copy the rules into this file")));
             return;
         }
         Matcher prefix = PREFIX.matcher(text);

@@ -61,7 +61,7 @@ final class SafeBuiltins {
         return new Metered(builtin.getClass() == Print.class ? new LoggedPrint() : builtin, rule);
     }
 
-    /** Names the rules whose builtins have failed, with the values by which the user finds the facts. */
+    /** Returns messages that name the rules whose builtins have failed, and the values on which they failed. */
     List<String> diagnostics() {
         return List.copyOf(failures.values());
     }

@@ -38,14 +38,16 @@ import org.apache.jena.graph.GraphMemFactory;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 
-/** Runs a reasoner over one version of the ontologies, together with the tags of a namespace. Immutable and thread-safe. */
+/** Runs a reasoner over one version of the ontologies and the tags of a namespace. Immutable and thread-safe. */
 public final class TagReasoner implements Premises {
 
     /**
-     * The result of a run. The closure adds the last two lists to the diagnostics of every query.
+     * The result of a run. The closure adds {@code incomplete} and {@code diagnostics} to the diagnostics of every
+     * query.
      *
      * @param descriptions the set of the generated IRIs of the providers whose descriptions were read
-     * @param illTyped the plain tags that were left out, because their literals are not valid for their datatypes, or are NaN or infinite
+     * @param illTyped the plain tags that were left out, because their literals are not valid for their datatypes, or
+     *     are NaN or infinite
      * @param incomplete messages about the descriptions that were left out
      * @param diagnostics other messages, such as those about builtins that failed on a value
      * @param graph present if the run was asked for it
@@ -118,8 +120,8 @@ public final class TagReasoner implements Premises {
     }
 
     /**
-     * Returns whether adding or removing a fact can change the conclusions. Every statement of a description can, because it
-     * decides whether the description is whole.
+     * Returns whether adding or removing a fact can change the conclusions. Every statement of a description can,
+     * because it decides whether the description is whole.
      *
      * @param fact the canonical spelling of a tag that {@linkplain #isFact states a fact}
      */
@@ -148,7 +150,7 @@ public final class TagReasoner implements Premises {
         return conclude(facts, PersistentMap.empty(), PersistentMap.empty(), /* withGraph= */ true, memory);
     }
 
-    /** Takes the parts and the links of {@link OwnStatements}. */
+    /** See {@link OwnStatements} for {@code parts} and {@code links}. */
     Conclusions conclude(
             Collection<String> facts,
             PersistentMap<String, List<String>> parts,
@@ -220,7 +222,7 @@ public final class TagReasoner implements Premises {
         return hierarchy;
     }
 
-    /** Other reasoners have their own rules for equivalence. */
+    /** Only RDFS uses the registry's synonyms. Other reasoners have their own rules for equivalence. */
     @Override
     public Synonyms synonyms() {
         return reasoning.isRdfs() ? hierarchy.synonyms() : Synonyms.NONE;

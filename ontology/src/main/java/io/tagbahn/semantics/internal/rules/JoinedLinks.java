@@ -14,8 +14,8 @@ import org.apache.jena.reasoner.rulesys.Rule;
 import org.apache.jena.vocabulary.RDF;
 
 /**
- * Finds the properties for which it matters to a rule <em>which</em> resource they lead to, and not only what is stated about it. A copy
- * of that resource cannot stand in for it.
+ * Finds the properties for which a rule depends on the identity of the object, and not only on what is stated about it.
+ * A copy of that object cannot stand in for it.
  */
 public final class JoinedLinks {
 
@@ -46,7 +46,7 @@ public final class JoinedLinks {
                 .forEach(conclusion -> identified.add(conclusion.getObject()));
         for (Object clause : rule.getBody()) {
             if (clause instanceof Functor call) {
-                // The subject of noValue is only looked into.
+                // noValue only reads the statements about its subject, so that argument may be a copy.
                 Stream.of(call.getArgs())
                         .skip(call.getName().equals("noValue") ? 1 : 0)
                         .forEach(identified::add);

@@ -19,7 +19,7 @@ import org.apache.jena.vocabulary.OWL;
 import org.apache.jena.vocabulary.RDF;
 import org.apache.jena.vocabulary.RDFS;
 
-/** The axioms through which the rules of RDFS and OWL carry one property's values into other conclusions. */
+/** The axioms through which the rules of RDFS and OWL derive other conclusions from the values of a property. */
 final class PropertyAxioms {
 
     private static final List<Node> TWO_WAY =

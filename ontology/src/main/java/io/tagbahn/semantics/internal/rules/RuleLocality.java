@@ -22,14 +22,15 @@ import org.apache.jena.vocabulary.RDF;
 import org.apache.jena.vocabulary.RDFS;
 
 /**
- * Proves that rules are <em>local</em>: whatever they conclude about a term depends only on the triples that are reachable from that term
- * or from a constant of the rules. A triple leads from its subject to its predicate and its object. Immutable.
+ * Proves that rules are <em>local</em>: whatever they conclude about a term depends only on the triples that are
+ * reachable from that term or from a constant of the rules. A triple leads from its subject to its predicate and its
+ * object. Immutable.
  *
- * <p>This holds by induction if each rule reads only what the subject of its conclusion leads to, and creates no resource. A description
- * to which nothing else leads then cannot affect the conclusions about anything else.
+ * <p>This holds by induction if each rule reads only what the subject of its conclusion leads to, and creates no
+ * resource. A description to which nothing else leads then cannot affect the conclusions about anything else.
  *
- * <p>RDFS has two exceptions: a domain or range is a class, and a superclass or superproperty is under itself. They are harmless as long
- * as only the ontologies can supply their premises.
+ * <p>RDFS has two exceptions: a domain or range is a class, and a superclass or superproperty is under itself. They are
+ * harmless as long as only the ontologies can supply their premises.
  */
 public final class RuleLocality {
 
@@ -38,9 +39,10 @@ public final class RuleLocality {
             "sum addOne difference min max product quotient strConcat regex listEntry listLength countLiteralValues");
 
     /** The builtins that bind nothing and change no triple. */
-    private static final Set<String> TESTING = names(
-            "equal notEqual lessThan greaterThan le ge isLiteral notLiteral isBNode notBNode isFunctor"
-                    + " notFunctor isDType notDType noValue listContains listNotContains listEqual listNotEqual print table tableAll");
+    private static final Set<String> TESTING =
+            names("equal notEqual lessThan greaterThan le ge isLiteral notLiteral isBNode notBNode isFunctor"
+                    + " notFunctor isDType notDType noValue listContains listNotContains "
+                    + "listEqual listNotEqual print table tableAll");
 
     private final List<Rule> rules;
     private final List<TriplePattern> forwardConclusions;

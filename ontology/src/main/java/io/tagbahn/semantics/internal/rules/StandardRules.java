@@ -18,8 +18,8 @@ import org.apache.jena.reasoner.rulesys.Rule;
 public final class StandardRules {
 
     /**
-     * OWL Micro classifies individuals but not classes, and tags mostly name classes. OWL Mini does both, but is too slow
-     * for ontologies of realistic size. The restriction rules follow the scm rules of OWL 2 RL.
+     * OWL Micro classifies individuals but not classes, and tags mostly name classes. OWL Mini does both, but is too
+     * slow for ontologies of realistic size. The restriction rules follow the scm rules of OWL 2 RL.
      */
     private static final String CLASSIFICATION = """
             @prefix t: <urn:tagbahn:reasoning:>
@@ -44,7 +44,10 @@ public final class StandardRules {
                 (?s owl:onProperty ?p) -> (?r rdfs:subClassOf ?s)]
             """;
 
-    /** What Jena's transitive closure cache concludes. The text is part of the keys in a client's cache file, so it must not change. */
+    /**
+     * What Jena's transitive closure cache concludes. The text is part of the keys in a client's cache file, so it must
+     * not change.
+     */
     private static final String TRANSITIVITY = """
             [(?a rdfs:subClassOf ?b) (?b rdfs:subClassOf ?c) -> (?a rdfs:subClassOf ?c)]
             [(?a rdfs:subPropertyOf ?b) (?b rdfs:subPropertyOf ?c) -> (?a rdfs:subPropertyOf ?c)]

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Static analysis of Jena rules: which of them are the standard ones, and which predicates the others read and conclude. */
+/** Static analysis of Jena rules: which are the standard ones, and which predicates the others read and conclude. */
 @NullMarked
 package io.tagbahn.semantics.internal.rules;
 

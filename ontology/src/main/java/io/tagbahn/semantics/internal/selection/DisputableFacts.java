@@ -7,14 +7,14 @@ import java.util.Set;
 import org.apache.jena.graph.Triple;
 
 /**
- * The statements that count for a query only as far as their hosts allow: those on which hosts can disagree, and those by which it
+ * The statements whose hosts a query must know: those on which hosts can disagree, and those by which the query
  * compares providers.
  *
- * @param statements the tags of the shared ones, and of the links to their subjects
+ * @param statements the tags of the shared statements, and of the links to their subjects
  * @param resources the IRIs of the subjects on which hosts can disagree
- * @param providers those whose hosts are needed even if they are no candidates of the query
+ * @param providers the providers whose hosts are needed even if they are not candidates of the query
  * @param compared the descriptions and the shared statements that yield each compared triple
- * @param isComplete false if the limit has left out some statements
+ * @param isComplete false if a limit has left out some statements
  */
 public record DisputableFacts(
         Set<String> statements,

@@ -29,7 +29,7 @@ import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.vocabulary.RDF;
 
-/** Decides which statements need their hosts to be known, and finds the {@link Disputes} among those hosts. Thread-safe. */
+/** Decides which statements need their hosts to be known, and finds the {@link Disputes} among those. Thread-safe. */
 final class DisputeFinder {
 
     /** The most statements whose hosts one query needs. */
@@ -52,7 +52,7 @@ final class DisputeFinder {
     /** The resources on which hosts can disagree. */
     private final List<Node> open;
 
-    /** The tags that may link each of them to a provider. */
+    /** For each of those resources, the tags that may link it to a provider. */
     private final Map<Node, List<String>> links = new HashMap<>();
 
     private final Map<String, DisputableFacts> byQuery = new ConcurrentHashMap<>();
@@ -100,7 +100,10 @@ final class DisputeFinder {
         return twins;
     }
 
-    /** Collects the {@link #named} parts. Returns those of which one description has all statements, and to which no plain tag leads. */
+    /**
+     * Collects the {@link #named} parts, and returns those that cannot be disputed: one description has all statements
+     * about them, and no tag outside a description links to them.
+     */
     private Set<Node> agreedParts() {
         Set<String> described = new HashSet<>();
         Set<Node> agreed = new HashSet<>();
@@ -215,7 +218,10 @@ final class DisputeFinder {
         return links.getOrDefault(resource, List.of());
     }
 
-    /** Returns the description or the shared statements that yield each triple that matches a pattern, unless an ontology yields it. */
+    /**
+     * Returns the description or the shared statements that yield each triple that matches a pattern, unless an
+     * ontology yields it.
+     */
     private Map<Triple, List<String>> sourcesOf(Set<Triple> patterns) {
         Synonyms synonyms = versions.synonyms();
         Map<Triple, List<String>> sources = new HashMap<>();
@@ -250,7 +256,10 @@ final class DisputeFinder {
                 .flatMap(predicate -> synonyms.spellingsOf(predicate).stream());
     }
 
-    /** Usually all statements about a resource have the same hosts. */
+    /**
+     * Returns whether hosts may disagree on a resource. Usually they do not, because all statements about it have the
+     * same hosts.
+     */
     private boolean isContested(Node resource, Map<String, Set<InstanceId>> hostsByStatement) {
         List<String> statements = shared.about(resource);
         Set<InstanceId> ofFirst = hostsByStatement.get(statements.getFirst());
@@ -275,7 +284,10 @@ final class DisputeFinder {
                                 .collect(Collectors.toSet()));
     }
 
-    /** Such a version changes no answer, so it need not make the queries run again. */
+    /**
+     * Returns whether another version of the provider says the same and can take calls. Draining this version then
+     * changes no answer, so the queries need not run again.
+     */
     private boolean hasLiveTwin(String source, Set<String> drained) {
         Versions.Provider provider = source.startsWith("<") ? null : versions.find(Vocabulary.node(source));
         return provider != null

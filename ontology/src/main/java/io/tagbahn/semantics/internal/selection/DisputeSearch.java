@@ -21,11 +21,12 @@ import java.util.stream.Stream;
 import org.apache.jena.graph.Node;
 
 /**
- * Decides which shared statements count for each host. If a host describes a resource, the statements of its rivals about that resource
- * are hidden from it. Its rivals are the other versions of its provider, and the hosts with a {@linkplain PartClaim copy} of that part.
+ * Decides which shared statements count for each host. If a host describes a resource, the statements of its rivals
+ * about that resource are hidden from it. Its rivals are the other versions of its provider, and the hosts with a
+ * {@linkplain PartClaim copy} of that part.
  *
- * <p>The tags of a new host arrive one by one, so at first only its service may show that it is a rival. The hosts of one service therefore
- * speak as one. Used by one thread.
+ * <p>The tags of a new host arrive one by one, so at first only its service may show that it is a rival. The statements
+ * of all hosts of one service are therefore pooled. Used by one thread.
  */
 final class DisputeSearch {
 
@@ -39,10 +40,16 @@ final class DisputeSearch {
     /** The statements whose hosts are known, about each contested resource. */
     private final Map<Node, Set<String>> known = new HashMap<>();
 
-    /** What each service states about those resources. The services are grouped, so that many copies of one file take one comparison. */
+    /**
+     * What each service states about those resources. The services are grouped, so that many copies of one file take
+     * one comparison.
+     */
     private final Map<Node, Map<PartClaim, Map<ServiceName, Set<String>>>> authors = new HashMap<>();
 
-    /** What the descriptions of each service state about a part beyond what the reasoner reads. The graph may be older than these. */
+    /**
+     * The statements about each part that a service's descriptions have, but that the reasoner does not read. They may
+     * be newer than the graph.
+     */
     private final Map<Node, Map<ServiceName, Set<String>>> unread = new HashMap<>();
 
     private final Map<Node, Set<InstanceId>> hostsByName = new HashMap<>();
@@ -97,7 +104,7 @@ final class DisputeSearch {
                             .computeIfAbsent(services.get(host), _ -> new HashSet<>())
                             .add(tag);
                 }));
-        // Beyond the limit, any host may have made a link.
+        // If the limit has left out some links, any host may have made them.
         boolean lacksLinks = !hostsByStatement.keySet().containsAll(links);
         Map<PartClaim, Map<ServiceName, Set<String>>> byClaim = new HashMap<>();
         byService.forEach((service, tags) -> {
@@ -135,7 +142,10 @@ final class DisputeSearch {
         return described == null ? term : described.name();
     }
 
-    /** Returns no group if the common view, or that of the description, shows each host the statements that count for it. */
+    /**
+     * Groups the hosts of a provider by the statements that count for them. Returns no group if the common view, or the
+     * description's view, is already right for every host.
+     */
     private Set<Disputes.Group> groupsOf(String provider, Set<InstanceId> hosts) {
         Node name = nameOf(provider);
         boolean isDescription = OwnedIri.parse(provider).isPresent();
@@ -143,7 +153,7 @@ final class DisputeSearch {
                 .collect(Collectors.groupingBy(
                         host -> tagsByHost.getOrDefault(host, Set.of()), HashMap::new, Collectors.toSet()));
         if (isDescription && hosts.isEmpty()) {
-            byTags.put(Set.of(), hosts); // its first host must not get calls before a suspension applies to it
+            byTags.put(Set.of(), hosts); // a statement that suspends it must apply before its first host gets calls
         }
         Map<Node, Set<String>> described = own.shared().byResource(own.of(provider));
         if (isDescription) {
@@ -170,7 +180,7 @@ final class DisputeSearch {
             stated.keySet().retainAll(disputed);
             ofHosts.keySet().retainAll(disputed);
             members.computeIfAbsent(stated, _ -> new HashSet<>()).addAll(some);
-            // Hosts that differ only in their links are one group, which sees what all of them do.
+            // Hosts that differ only in their links form one group, which sees the statements that all of them see.
             counted.computeIfAbsent(stated, _ -> ofHosts)
                     .forEach((resource, statements) -> statements.retainAll(ofHosts.getOrDefault(resource, Set.of())));
         });
@@ -194,7 +204,7 @@ final class DisputeSearch {
         return statements.values().stream().flatMap(Set::stream).toList();
     }
 
-    /** Returns the statements that count for a host of a provider, about each contested resource that the host describes. */
+    /** Returns the statements that count for a provider's host, about each contested resource that it describes. */
     private Map<Node, Set<String>> seenBy(String provider, Set<String> listed, Set<Node> described) {
         Node name = nameOf(provider);
         List<String> tags = Stream.of(listed, own.of(provider), own.links().getOrDefault(provider, List.of()))
@@ -228,8 +238,10 @@ final class DisputeSearch {
     }
 
     /**
-     * The registry lists no drained host, so its statements could be those of an old version. That is ruled out if all versions are
-     * descriptions whose hosts are listed, and this one does not have the property itself.
+     * Returns the statements about a provider that have no listed host, if they must come from a third party. The
+     * registry does not list drained hosts, so such a statement could also be from an old version of the provider. That
+     * is ruled out if all versions are descriptions whose hosts are listed, and this version does not have the property
+     * itself.
      */
     private List<String> ofDrainedThirdParties(String provider, List<String> tags) {
         Node name = nameOf(provider);

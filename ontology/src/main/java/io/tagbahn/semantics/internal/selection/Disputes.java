@@ -9,9 +9,10 @@ import java.util.Set;
 import org.apache.jena.graph.Node;
 
 /**
- * What the hosts of the statements tell about a graph, and its descriptions do not. Immutable.
+ * The disagreements among hosts about the statements of a graph, and the statements whose hosts are drained. Neither
+ * can be derived from the descriptions alone. Immutable.
  *
- * @param groups all known hosts of each provider that needs a view of its own, by its IRI in the reasoner's graph
+ * @param groups the groups of hosts of each provider that needs a view of its own, by its IRI in the reasoner's graph
  * @param statements those statements about the disputed resources whose hosts are known
  * @param drained the descriptions and statements that a query compares, and of which no host can take calls
  */

@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 public record HostGroup(Set<InstanceId> hosts, Condition condition) {
 
     /**
-     * Tells the hosts of a group by their tags, so that the registry also knows their future replicas. A report has it as an IRI.
+     * Identifies the hosts of a group by their tags, so that the registry also recognizes their future replicas. A
+     * report encodes it as an IRI.
      *
      * @param topics hashes of the subjects and predicates on which the hosts disagree
      * @param digest of the statements that the group makes on these topics
@@ -59,7 +60,10 @@ public record HostGroup(Set<InstanceId> hosts, Condition condition) {
                     .toList()));
         }
 
-        /** Returns the entry of a report for the group's hosts under a tag. If that is too long, it stands for all hosts of the tag. */
+        /**
+         * Returns the entry of a report for the group's hosts under a tag. If that is too long, it stands for all hosts
+         * of the tag.
+         */
         public String entryFor(String tag) {
             String entry = PREFIX + topics + ":" + digest + ":" + URLEncoder.encode(tag, StandardCharsets.UTF_8);
             return entry.length() <= Tag.BYTES_MAX / 4 ? entry : tag;

@@ -26,12 +26,12 @@ import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 
 /**
- * Builds the {@link Views} of a graph. Each hides the other versions of its provider and the other copies of its named parts, as far as
- * the descriptions and the {@link DisputeSearch} tell them. Immutable once constructed.
+ * Builds the {@link Views} of a graph. Each view hides the other versions of its provider and the other copies of its
+ * named parts, as far as the descriptions and the {@link DisputeSearch} identify them. Immutable once constructed.
  */
 final class HostViews {
 
-    /** What the result of a view stands for, if that is only some of a provider's hosts. */
+    /** The provider and the hosts that a view's result stands for, if these are only some of the provider's hosts. */
     record Selected(String provider, HostGroup hosts) {}
 
     private final Graph graph;
@@ -116,7 +116,10 @@ final class HostViews {
         return new ProviderView(name, provider, new HashMap<>(Map.of(name, ownAs(name, List.of(provider)))));
     }
 
-    /** Rules may conclude an axiom from another host's facts, so the axioms count only if an ontology describes the resource. */
+    /**
+     * Returns what a view shows of a resource. The axioms about it count only if an ontology describes it, because
+     * rules may conclude an axiom from another host's facts.
+     */
     private Own ownAs(Node name, List<Node> subjects) {
         return new Own(
                 subjects,
@@ -139,7 +142,8 @@ final class HostViews {
         if (!parts.isEmpty()) {
             byProvider.computeIfAbsent(version, this::viewOf).own().putAll(parts);
         }
-        // In the common view, a much copied part would give the original IRI a row for each combination of its values.
+        // In the common view, a part with many copies would give the original IRI a row for each combination of their
+        // values.
         Versions.Provider provider = versions.find(version);
         if (!parts.isEmpty() && provider != null && provider.isStated()) {
             Node name = provider.name();
@@ -159,7 +163,7 @@ final class HostViews {
                 .filter(name -> !name.equals(base.name()));
         group.stated().forEach((resource, statements) -> {
             Own described = own.get(resource);
-            // The subjects of a description stay, but the original IRI has the statements of all hosts.
+            // Keep only the description's own subjects, because the original IRI has the statements of all hosts.
             List<Node> subjects = described == null
                     ? resource.equals(base.name()) ? List.of() : versionsOf(resource)
                     : described.subjects().stream()
@@ -171,7 +175,8 @@ final class HostViews {
                     new LinkedHashSet<>(isCopy ? List.of() : common.computeIfAbsent(resource, this::commonTriples));
             implied(statements).filter(graph::contains).forEach(triples::add);
             if (original.filter(resource::equals).isPresent()) {
-                // They count for the version, whose link to the original IRI still leads to what all hosts say.
+                // Attach the triples to the version. Its link to the original IRI still leads to the statements of all
+                // hosts.
                 List<Triple> ofVersion = triples.stream()
                         .map(triple -> Triple.create(base.name(), triple.getPredicate(), triple.getObject()))
                         .toList();

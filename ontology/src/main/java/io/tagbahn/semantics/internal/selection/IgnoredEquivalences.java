@@ -15,7 +15,10 @@ import org.apache.jena.vocabulary.OWL;
 import org.apache.jena.vocabulary.RDF;
 import org.apache.jena.vocabulary.RDFS;
 
-/** Finds the providers that a query misses because the registry follows an equivalence of classes, and a user's rules do not. Thread-safe. */
+/**
+ * Finds the providers that a query misses because the registry follows an equivalence of classes, and a user's rules do
+ * not. Thread-safe.
+ */
 final class IgnoredEquivalences {
 
     private final Graph graph;
@@ -29,7 +32,11 @@ final class IgnoredEquivalences {
         this.closure = closure;
     }
 
-    /** @param asked all terms of the query, which misses nothing by a term that it also names */
+    /**
+     * Returns a warning if a query for a type misses the instances of an equivalent class.
+     *
+     * @param asked all terms of the query. A class that the query also names is not missed.
+     */
     Optional<Diagnostic> warning(Node type, Set<String> asked) {
         if (closure.node(type.getURI()) < 0) {
             return Optional.empty();
@@ -37,11 +44,11 @@ final class IgnoredEquivalences {
         return missedTerms.computeIfAbsent(type, this::findMissedTerms).stream()
                 .filter(other -> !asked.contains(other))
                 .findFirst()
-                .map(
-                        other -> Diagnostic.about(
-                                type.getURI(),
-                                "does not match the facts that use <" + other
-                                        + ">, because the reasoner ignores owl:equivalentClass; use the reasoner owl, or ask for both terms"));
+                .map(other -> Diagnostic.about(
+                        type.getURI(),
+                        "does not match the facts that use <" + other
+                                + ">, because the reasoner ignores owl:equivalentClass; "
+                                + "use the reasoner owl, or ask for both terms"));
     }
 
     private List<String> findMissedTerms(Node type) {

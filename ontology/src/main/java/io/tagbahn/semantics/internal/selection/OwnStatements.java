@@ -11,8 +11,9 @@ import java.util.Map;
 import org.apache.jena.graph.Node;
 
 /**
- * Who has made the shared statements of one graph, as far as descriptions tell. If other hosts say something else about its named parts,
- * a description gets copies of them, under IRIs that it owns. Immutable.
+ * Attributes the shared statements of one graph to the descriptions that contain them. If other hosts say something
+ * else about a description's named parts, the description gets copies of those parts, under IRIs that it owns.
+ * Immutable.
  *
  * @param parts the statements of each description about its named parts
  * @param links the statements of each description that lead to a named resource
@@ -24,7 +25,7 @@ public record OwnStatements(
         return parts.getOrDefault(description, List.of());
     }
 
-    /** Returns a description's copy of each of its named parts, by the name of the part. Most descriptions have none. */
+    /** Returns a description's copies of its named parts, by the name of the part. Most descriptions have none. */
     public Map<Node, Node> copiesOf(String description) {
         List<String> statements = of(description);
         if (statements.isEmpty() || !shared.disagreeWith(statements)) {

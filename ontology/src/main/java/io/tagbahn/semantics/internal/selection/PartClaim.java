@@ -12,17 +12,20 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * How a host or a service speaks about a named resource. It tells a copy of a provider's part from the statements of a third party, both for the
- * client's selectors and for the node's safe changes.
+ * What a host or a service states about a named resource. The client's selectors and the node's safe changes both use
+ * it to distinguish a copy of a provider's part from the statements of a third party.
  *
- * @param properties those of its statements about the resource and of its links to it, without types and labels
+ * @param properties the predicates of its statements about the resource and of its links to it, without types and
+ *     labels
  * @param isLinked whether a statement leads to the resource, or from it to a provider of the host
  */
 public record PartClaim(Set<String> properties, boolean isLinked) {
 
     /**
-     * @param part its name, in angle brackets
-     * @param tags those of its hosts, in canonical spelling
+     * Reads the claim from the tags of a host or a service.
+     *
+     * @param part the resource's IRI, in angle brackets
+     * @param tags the tags, in canonical spelling
      * @param names returns one name for a term and its synonyms
      */
     public static PartClaim of(String part, Collection<String> tags, UnaryOperator<String> names) {
@@ -58,7 +61,10 @@ public record PartClaim(Set<String> properties, boolean isLinked) {
         return OwnedIri.subjectOf(term).isPresent();
     }
 
-    /** Returns whether another host has a copy of this host's part: it links the resource too, and uses one of the same properties. */
+    /**
+     * Returns whether another host has a copy of this host's part: it links the resource too, and uses one of the same
+     * properties.
+     */
     public boolean isCopiedBy(PartClaim other) {
         return other.isLinked && !Collections.disjoint(properties, other.properties);
     }

@@ -16,15 +16,16 @@ import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 
 /**
- * Compares what two graphs say about a provider whose own statements the later one may lack. It reads the triples that name the provider,
- * and those about every term that the provider leads to, such as its types and their superclasses. A change of the ontologies counts, and so
- * does a new statement of another host. A missing statement does not, because its author may have vanished too.
+ * Finds out whether a later graph says anything new about a provider, although it may lack the provider's own
+ * statements. It compares the triples that name the provider, and those about every term that the provider leads to,
+ * such as its types and their superclasses. A change of the ontologies counts, and so does a new statement of another
+ * host. A missing statement does not, because its author may have vanished too.
  */
 final class ProviderNews {
 
     private static final Node VERSION_OF = Vocabulary.node(Facts.SPECIALIZATION_OF.value());
 
-    /** Only the nearest terms are compared, because each call without a host may ask. */
+    /** Only the nearest terms are compared, because every call that finds no host may need a comparison. */
     private static final int TERMS_MAX = 2_000;
 
     private final FactGraph former;
@@ -72,7 +73,7 @@ final class ProviderNews {
                         && triples(present.graph(), subject, object).anyMatch(this::isNew));
     }
 
-    /** A reasoner makes new blank nodes in each run, and another version of a provider says nothing about this one. */
+    /** Ignores blank nodes, which each run creates anew, and links from other versions of the provider. */
     private boolean isNew(Triple triple) {
         return !former.graph().contains(triple)
                 && !triple.getPredicate().equals(VERSION_OF)

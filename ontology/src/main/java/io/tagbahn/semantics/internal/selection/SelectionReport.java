@@ -24,12 +24,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a caller that infers tells the registry about one question. The registry cannot run the caller's reasoning, so it relies on the newest report.
+ * What a caller that infers tells the registry about one query. The registry cannot run the caller's reasoning, so it
+ * relies on the newest report.
  *
- * @param tags those of the providers before any limit, beginning with the ones that can take calls; a tag of which only some hosts qualify is
- *     inside an entry with a {@link HostGroup.Condition}
- * @param terms the IRIs in the caller's rules and SPARQL, or {@link #ALL_TERMS}; none if it has its own ontologies
- * @param patterns those that a selector requires
+ * @param tags the tags of the selected providers before any limit, beginning with those that can take calls. If only
+ *     some hosts of a tag qualify, the entry also has a {@link HostGroup.Condition}.
+ * @param terms the IRIs in the caller's rules and SPARQL, or {@link #ALL_TERMS}; empty if it has its own ontologies
+ * @param patterns the triple patterns that a selector requires
  */
 public record SelectionReport(
         Question question,
@@ -50,18 +51,20 @@ public record SelectionReport(
     private static final int LIST_BYTES_MAX = 20 << 10;
 
     /**
-     * A report replaces the one of the same caller with an equal question.
+     * A query with its values. A report replaces the same caller's earlier report with an equal question.
      *
      * @param id a digest of the reasoning and the whole query, without its values
-     * @param valuesId a digest of the values that are bound; if any is hidden, it is keyed by the caller's token and the query's text
+     * @param valuesId a digest of the values that are bound; if any is hidden, it is keyed by the caller's token and
+     *     the query's text
      * @param text the query as people should see it
      * @param values the values as people should see them, such as {@code --bind currency=:EUR --bind days=…}
      * @param concept present if the caller also selects whatever the registry finds for this query
      */
     public record Question(long id, long valuesId, String text, String values, Optional<MatchQuery> concept) {
         /**
-         * The values of a report that selects nothing, and says that a copy has reported all the values that it remembers
-         * since the report's time. Nodes compare this text, so it must not change.
+         * The values of a cutoff report. It selects nothing, and tells the registry that a copy has reported again all
+         * values that it still remembers, so that earlier reports are out of date. Nodes compare this text, so it must
+         * not change.
          */
         public static final String CUTOFF = "(only the last 1,000 sets of values count)";
 
@@ -120,7 +123,10 @@ public record SelectionReport(
         this(question, tags, terms, judged, ReportedPatterns.UNKNOWN);
     }
 
-    /** Returns the IRIs by which the caller reads facts: its terms, and those of its patterns other than {@code rdf:type}. */
+    /**
+     * Returns the IRIs by which the caller reads facts: its terms, and those of its patterns other than
+     * {@code rdf:type}.
+     */
     public Set<String> factTerms() {
         return judged.equals(JudgedDescriptions.NOT_READ)
                 ? Set.of()
@@ -129,7 +135,7 @@ public record SelectionReport(
                         .collect(Collectors.toSet());
     }
 
-    /** Returns this report without the literals and the addresses, such as {@code mailto:}, that earlier releases have reported. */
+    /** Returns this report without literals and addresses, such as {@code mailto:}. Earlier releases reported them. */
     public SelectionReport withNamesOnly() {
         Question shown = question.withNamesOnly();
         if (shown.equals(question)) {
@@ -190,7 +196,7 @@ public record SelectionReport(
     /**
      * One transmission of a report.
      *
-     * @param services some of those that get the caller's calls; none if it has no host to call
+     * @param services some of the services that get the caller's calls; empty if it has no host to call
      * @param idle the time since the application last asked
      * @param atMillis when the report was made, by the nodes' clocks; empty until a node has told the client its time
      */

@@ -21,7 +21,10 @@ import org.apache.jena.graph.Node;
 /** The statements that no description owns, by the name of their subject. Any host may have made them. Immutable. */
 public final class SharedFacts {
 
-    /** Statements that the reasoner does not read only show which hosts describe a resource, so a few of them suffice. */
+    /**
+     * The most statements about one resource to keep among those that the reasoner does not read. They only show which
+     * hosts describe the resource, so a few suffice.
+     */
     private static final int UNREAD_MAX = 10;
 
     private final Synonyms synonyms;
@@ -78,13 +81,16 @@ public final class SharedFacts {
         return read.getOrDefault(resource, List.of());
     }
 
-    /** Like {@link #readAbout}, with some of the other statements. */
+    /** Like {@link #readAbout}, but with some of the statements that the reasoner does not read. */
     List<String> about(Node resource) {
         return Stream.concat(readAbout(resource).stream(), unread.getOrDefault(resource, List.of()).stream())
                 .toList();
     }
 
-    /** Returns the statements that the reasoner reads, by resource. A resource with only other statements has none. */
+    /**
+     * Groups the statements that the reasoner reads by resource. A resource with only unread statements gets an empty
+     * set.
+     */
     Map<Node, Set<String>> byResource(Collection<String> statements) {
         return statements.stream()
                 .collect(Collectors.groupingBy(
@@ -97,7 +103,7 @@ public final class SharedFacts {
         return all.size() == statements.size() && statements.containsAll(all);
     }
 
-    /** Returns whether the statements of a description about its named parts differ from those of all hosts together. */
+    /** Returns whether a description's statements about its named parts differ from those of all hosts together. */
     boolean disagreeWith(List<String> namedParts) {
         return byResource(namedParts).entrySet().stream().anyMatch(part -> !areAll(part.getKey(), part.getValue()));
     }

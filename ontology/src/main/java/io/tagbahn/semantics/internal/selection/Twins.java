@@ -15,7 +15,10 @@ import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 
-/** Finds the providers whose versions agree on all that a graph has, so that one version can stand for the others. Thread-safe. */
+/**
+ * Finds the providers whose versions have the same triples in a graph, so that one version can stand for the others.
+ * Such versions are called twins. Thread-safe.
+ */
 final class Twins {
 
     private final Graph graph;
@@ -41,7 +44,10 @@ final class Twins {
                                         == 1);
     }
 
-    /** Returns the triples that are connected to a version by its own nodes, without the version's part of their IRIs. */
+    /**
+     * Returns the triples that are connected to a version through the nodes that it owns, with the version's prefix
+     * removed from their IRIs.
+     */
     private Set<Triple> triplesOf(Node version) {
         Set<Node> seen = new HashSet<>(Set.of(version));
         Deque<Node> pending = new ArrayDeque<>(seen);

@@ -4,8 +4,8 @@
  *
  * <p>Start with {@code FactGraph.select}, which returns {@code Providers}. {@code RowStore} decides which queries keep
  * their rows, and {@code TermChecks} warns about likely mistakes. Where the hosts of one provider make different
- * statements, {@code DisputeFinder} notices it, and {@code HostViews} gives each host its own view. All that this
- * package knows about the reasoner is in {@code Premises}.
+ * statements, {@code DisputeFinder} detects the disagreement, and {@code HostViews} gives each host its own view. All
+ * that this package knows about the reasoner is in {@code Premises}.
  */
 @NullMarked
 package io.tagbahn.semantics.internal.selection;

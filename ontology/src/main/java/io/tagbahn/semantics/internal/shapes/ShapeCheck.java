@@ -52,9 +52,9 @@ import org.apache.jena.vocabulary.RDFS;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the descriptions among some tags against the SHACL shapes of a set of ontologies, with jena-shacl. The data graph is one
- * description under its original IRIs, together with the ontologies, and only what the description states is a target. Immutable and
- * thread-safe.
+ * Checks the descriptions among some tags against the SHACL shapes of a set of ontologies, with jena-shacl. The data
+ * graph is one description under its original IRIs, together with the ontologies, and only what the description states
+ * is a target. Immutable and thread-safe.
  */
 public final class ShapeCheck {
 
@@ -93,7 +93,7 @@ public final class ShapeCheck {
     private final List<Map<String, String>> prefixes = new ArrayList<>();
     private final Map<Target, List<Shape>> shapesByTarget = new HashMap<>();
 
-    /** The ontologies' statements with a property that a shape reads. The closure has their types and classes. */
+    /** The ontologies' statements with a property that a shape reads. The closure supplies types and subclasses. */
     private final ShapeGraph facts = new ShapeGraph();
 
     private final List<String> warnings;
@@ -104,7 +104,10 @@ public final class ShapeCheck {
         return new ShapeCheck(ontologies, closure, UnaryOperator.identity(), MemoryBudget.UNLIMITED);
     }
 
-    /** @param reparse returns an ontology with its triples; it is called only for one that states facts which a shape reads */
+    /**
+     * @param reparse returns an ontology with its triples; it is called only for one that states facts which a shape
+     *     reads
+     */
     public ShapeCheck(
             Collection<Ontology> ontologies,
             ClassHierarchy closure,
@@ -198,7 +201,7 @@ public final class ShapeCheck {
         return shapesByTarget.isEmpty();
     }
 
-    /** Says which parts of the shapes do not run. */
+    /** Returns warnings about the parts of the shapes that do not run. */
     public List<String> warnings() {
         return warnings;
     }
@@ -220,8 +223,8 @@ public final class ShapeCheck {
     }
 
     /**
-     * Returns the statements of each description that has all its own tags, by the provider's generated IRI. Those under the empty key
-     * have a subject that no description owns, such as a named part.
+     * Returns the statements of each description that has all its own tags, by the provider's generated IRI. Those
+     * under the empty key have a subject that no description owns, such as a named part.
      */
     private static Map<String, List<Statement>> descriptionsAmong(Collection<Tag> tags) {
         Map<String, List<Statement>> groups = new TreeMap<>();
@@ -247,20 +250,24 @@ public final class ShapeCheck {
     }
 
     /**
-     * Judges each whole description among the tags of one instance. One that exceeds the limit of work counts as a violation.
+     * Judges each whole description among the tags of one instance. One that exceeds the limit of work counts as a
+     * violation.
      *
      * @param ownPrefixes those of the description's document, which messages prefer to those of the ontologies
      */
     public Verdict judge(Collection<Tag> tags, Map<String, String> ownPrefixes) {
         Map<String, List<Statement>> descriptions = isEmpty() ? Map.of() : descriptionsAmong(tags);
         Run run = new Run(descriptions, ownPrefixes);
-        // Jena follows a path, and Java a pattern, by recursion. The verdict must not depend on the caller's stack.
+        // Jena's paths and Java's regular expressions are recursive. The verdict must not depend on the size of the
+        // caller's stack.
         return run.hasOverflowed
                 ? ParserStack.onLargeStack(() -> new Run(descriptions, ownPrefixes).verdict())
                 : run.verdict();
     }
 
-    /** A relative IRI keeps its generated one, because it has no other. */
+    /**
+     * Returns the node under its original IRI. A relative IRI keeps its generated one, because it has no absolute form.
+     */
     private static Node original(Iri iri) {
         return OwnedIri.parse(iri.value())
                 .map(owned -> {
@@ -273,7 +280,9 @@ public final class ShapeCheck {
                 .orElseGet(() -> Vocabulary.node(iri.value()));
     }
 
-    /** Returns what the ontologies say about a subject, or else about an object. The closure decides what is a subclass. */
+    /**
+     * Returns what the ontologies say about a subject, or else about an object. The closure decides what is a subclass.
+     */
     private List<Triple> ofOntologies(Node subject, Node object) {
         List<Triple> found = new ArrayList<>(facts.around(subject, object));
         if (subject.isURI()) {
@@ -330,7 +339,7 @@ public final class ShapeCheck {
                 });
             } catch (InvalidArgument | StackOverflowError e) {
                 hasOverflowed |= e instanceof StackOverflowError;
-                // What has been found is more useful than the limit.
+                // A violation that has been found is more useful than a message about the limit.
                 if (violations.isEmpty()) {
                     violations.add(text().term(provider) + " cannot be checked within " + STEPS_MAX
                             + " steps; make the description smaller, or simplify the shapes' patterns and paths");
@@ -341,7 +350,8 @@ public final class ShapeCheck {
         private void fill(List<Statement> owned, List<Statement> parts) {
             data.spend(10 * (owned.size() + parts.size()));
             List<Statement> statements = new ArrayList<>(owned);
-            // A description hides the types of its parts, so a statement with rdf:type is a tag of its own.
+            // A description states the types of its parts with Facts.TYPE, so a statement with rdf:type is an unrelated
+            // tag.
             parts.stream()
                     .filter(part -> !part.predicate().equals(Statement.RDF_TYPE))
                     .forEach(statements::add);
@@ -360,7 +370,9 @@ public final class ShapeCheck {
             }
         }
 
-        /** Starts from the description, because Jena's search for targets would visit every instance in the ontologies. */
+        /**
+         * Starts from the description, because Jena's search for targets would visit all instances in the ontologies.
+         */
         private Map<Node, Set<Shape>> focusNodes() {
             Map<Node, Set<Shape>> found = new LinkedHashMap<>();
             Set<Node> subjects = new HashSet<>();

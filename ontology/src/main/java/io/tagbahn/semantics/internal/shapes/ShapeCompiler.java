@@ -28,8 +28,8 @@ import org.apache.jena.sparql.expr.nodevalue.NodeFunctions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives jena-shacl the part of some shapes that is SHACL Core without recursion, so that nothing else can run. What it leaves out
- * gets a warning, and only ever makes a shape accept more.
+ * Compiles the subset of some shapes that is SHACL Core without recursion, so that jena-shacl can run nothing else.
+ * Everything that is left out gets a warning, and can only make a shape accept more.
  */
 final class ShapeCompiler {
 
@@ -52,9 +52,9 @@ final class ShapeCompiler {
             words("path inversePath alternativePath zeroOrMorePath oneOrMorePath zeroOrOnePath");
     private static final Set<String> PAIRS = words("equals disjoint lessThan lessThanOrEquals");
     private static final Set<String> VALUES = words("""
-            class datatype nodeKind minCount maxCount minExclusive minInclusive maxExclusive maxInclusive minLength maxLength
-            pattern flags languageIn uniqueLang qualifiedMinCount qualifiedMaxCount qualifiedValueShapesDisjoint closed
-            ignoredProperties hasValue in deactivated message severity""");
+            class datatype nodeKind minCount maxCount minExclusive minInclusive maxExclusive maxInclusive
+            minLength maxLength pattern flags languageIn uniqueLang qualifiedMinCount qualifiedMaxCount
+            qualifiedValueShapesDisjoint closed ignoredProperties hasValue in deactivated message severity""");
     private static final Set<String> ANNOTATIONS =
             words("name description order group defaultValue declare prefix namespace prefixes select ask");
 
@@ -149,7 +149,7 @@ final class ShapeCompiler {
         return isAll;
     }
 
-    /** Returns whether the statement runs as it was written. */
+    /** Copies one statement of a shape if it may run, and returns whether it runs exactly as it was written. */
     private boolean take(Triple triple, Node named) {
         String name = nameOf(triple);
         boolean isAll = true;

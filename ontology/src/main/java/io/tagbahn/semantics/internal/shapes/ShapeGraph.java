@@ -25,8 +25,8 @@ import org.apache.jena.vocabulary.RDF;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A graph of shapes, or of the data that they judge. It keeps the order of its triples, so that all nodes give the same answer, and
- * it charges every search to a budget. Several threads may read it once it is filled.
+ * A graph of shapes, or of the data that they judge. It keeps the order of its triples, so that all nodes give the same
+ * answer, and it charges every search to a budget. Several threads may read it once it is filled.
  */
 final class ShapeGraph extends GraphBase {
 
@@ -52,7 +52,10 @@ final class ShapeGraph extends GraphBase {
                 : term;
     }
 
-    /** Adds a triple of an ontology. Its literal is spelled as in a tag, or {@code sh:in (0.50)} would match no description. */
+    /**
+     * Adds a triple of an ontology. Its literal is spelled as in a tag, or {@code sh:in (0.50)} would match no
+     * description.
+     */
     void addStated(Triple triple) {
         Node object = triple.getObject();
         boolean isTyped = object.isLiteral() && object.getLiteralDatatypeURI().startsWith(Facts.XSD);

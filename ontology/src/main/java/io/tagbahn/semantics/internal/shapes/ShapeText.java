@@ -24,7 +24,10 @@ import org.apache.jena.sparql.path.Path;
 import org.apache.jena.sparql.path.PathWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a result of jena-shacl for the author of the description. Jena's own messages show neither the provider nor prefixes. */
+/**
+ * Writes a result of jena-shacl for the author of the description. Jena's own messages show neither the provider nor
+ * prefixes.
+ */
 public record ShapeText(PrefixMap prefixes) {
 
     private static final int CHARS_MAX = 300;
@@ -46,7 +49,7 @@ public record ShapeText(PrefixMap prefixes) {
                 + (terms.size() > TERMS_MAX ? " ..." : "");
     }
 
-    /** Returns a line such as {@code :acme has :price 5, 95: Give one price. (sh:maxCount 1)}. */
+    /** Returns one line, such as {@code :acme has :price 5, 95: Give one price. (sh:maxCount 1)}. */
     String of(ReportEntry entry, Node provider, ShapeGraph data, ShapeGraph shapes) {
         Node focus = entry.focusNode();
         String finding = focus.equals(provider) ? name(provider) : part(focus, data) + " of " + name(provider);

@@ -16,8 +16,8 @@ import org.apache.jena.vocabulary.RDFS;
 /**
  * The part of a document that a {@link ShapeCheck} is compiled from. It loads no class of jena-shacl.
  *
- * @param triples those with a predicate of SHACL, and their lists, in the same order on every node
- * @param predicates all that the document uses, which tells whether a shape can read any of its facts
+ * @param triples the triples with a predicate of SHACL, and their lists, in the same order on every node
+ * @param predicates all predicates of the document, which show whether a shape can read any of its facts
  * @param bytes an estimate of the memory that these take
  */
 public record StatedShapes(List<Triple> triples, Set<String> predicates, long bytes) {

@@ -3,7 +3,7 @@
  * Checks descriptions against the SHACL shapes of the ontologies.
  *
  * <p>Start with {@code ShapeCheck}. {@code ShapeCompiler} prepares the shapes for jena-shacl, and {@code ShapeText}
- * words the results.
+ * formats the results.
  */
 @NullMarked
 package io.tagbahn.semantics.internal.shapes;

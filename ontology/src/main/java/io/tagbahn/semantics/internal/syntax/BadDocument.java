@@ -4,7 +4,7 @@ package io.tagbahn.semantics.internal.syntax;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.text.BadTextFile;
 
-/** A document error. It has its own type so that it passes through parsers, which catch the exceptions that they know. */
+/** A document error. It has its own type so that it passes through parsers, which catch the types that they know. */
 public final class BadDocument extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * An absolute IRI that resolves references as RFC 3986 does, for Jena's parsers of documents and queries.
  *
  * <p>Nodes store documents as text, so the resolution is part of the stored format. Jena's own depends on its version
- * and on a global setting. It also drops empty path segments, and takes {@code <urn:acme:card>} for a relative reference
- * if the base is a URN.
+ * and on a global setting. It also drops empty path segments, and takes {@code <urn:acme:card>} for a relative
+ * reference if the base is a URN.
  */
 public final class BaseIri extends IRIx {
 

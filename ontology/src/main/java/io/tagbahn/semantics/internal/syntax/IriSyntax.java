@@ -49,12 +49,12 @@ final class IriSyntax {
                 && (fragment == null || isText(fragment));
     }
 
-    /** Returns whether an IRI claims to be a UUID, and is none. */
+    /** Returns whether an IRI has the scheme of a UUID, but is not a valid one. */
     static boolean isFalseUuid(String iri) {
         return UUID_SCHEME.matcher(iri).matches() && !UUID_IRI.matcher(iri).matches();
     }
 
-    /** Returns whether an IRI that is written with its scheme has the components that the scheme needs, and no others. */
+    /** Returns whether an IRI that is written with its scheme has exactly the components that the scheme needs. */
     static boolean suitsScheme(String scheme, @Nullable String authority, String path, @Nullable String query) {
         boolean hasHost = authority != null && !NO_HOST.matcher(authority).matches();
         String pathAndQuery = query == null ? path : path + "?" + query;

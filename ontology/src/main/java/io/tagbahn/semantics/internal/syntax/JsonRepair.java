@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Finds what the JSON-LD processor would drop in silence: text after the document, repeated keys, keys that no context
+ * Finds what the JSON-LD processor would silently drop: text after the document, repeated keys, keys that no context
  * defines, and malformed IRIs, which it {@linkplain IriMask masks}.
  */
 public final class JsonRepair {
@@ -156,7 +156,8 @@ public final class JsonRepair {
             warnings.add(
                     "repeated keys",
                     "line " + line + ": the key " + Warnings.quoted(key)
-                            + " is repeated in one object, so only its last value is used; list the values in an array");
+                            + " is repeated in one object, so only its last value is used; "
+                            + "list the values in an array");
         }
         if (KEYWORD_FORM.matcher(key).matches() && !KEYWORD.matcher(key).matches()) {
             warnings.add(

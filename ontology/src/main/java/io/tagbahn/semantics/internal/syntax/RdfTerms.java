@@ -34,10 +34,10 @@ public final class RdfTerms extends FactoryRDFStd {
 
     private static final Pattern LANGUAGE_TAG = Pattern.compile("[A-Za-z]++(?:-[A-Za-z0-9]++)*+");
 
-    /** Jena remembers every datatype that it sees, for good. A document may leave this many. */
+    /** Jena keeps every datatype that it sees forever. One document may add this many. */
     private static final int DATATYPES_KEPT_MAX = 100;
 
-    /** All documents together may leave this many datatypes. */
+    /** All documents together may add this many datatypes. */
     private static final int ALL_DATATYPES_KEPT_MAX = 1_000;
 
     /** The least recently used datatype comes first. Guarded by the class. */

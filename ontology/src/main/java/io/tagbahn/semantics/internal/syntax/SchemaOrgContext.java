@@ -45,11 +45,12 @@ public final class SchemaOrgContext {
     }
 
     /**
-     * Returns the context for a document, and charges the memory that {@link JsonPrecheck} could not foresee. It has only the terms
-     * that the document mentions, because the processor defines them all again wherever the document repeats the context.
+     * Returns the context for a document, and charges the memory that {@link JsonPrecheck} could not foresee. It has
+     * only the terms that the document mentions, because the processor defines them all again wherever the document
+     * repeats the context.
      *
-     * <p>The published context lists some 3,000 names, which this one leaves to its {@code @vocab}. Another vocabulary would take
-     * those names over, so it is allowed only further out than the context.
+     * <p>The published context lists some 3,000 names, which this one leaves to its {@code @vocab}. Another vocabulary
+     * would take those names over, so it is allowed only further out than the context.
      */
     public static Document forDocument(String text, ParseMeter meter) {
         Map<String, Object> terms = new TreeMap<>(Map.of("@vocab", SchemaOrgTerms.VOCABULARY));
@@ -95,8 +96,8 @@ public final class SchemaOrgContext {
             throw BadDocument.at(
                     vocabularyLine,
                     0,
-                    "another @vocab cannot be combined with the context of schema.org; declare a prefix for your own terms,"
-                            + " as in {\"shop\": \"https://shop.example/ns#\"}");
+                    "another @vocab cannot be combined with the context of schema.org;"
+                            + " declare a prefix for your own terms, as in {\"shop\": \"https://shop.example/ns#\"}");
         }
         return JsonDocument.of(JsonProvider.instance()
                 .createObjectBuilder(Map.<String, Object>of("@context", terms))

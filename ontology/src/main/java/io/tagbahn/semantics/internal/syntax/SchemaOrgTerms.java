@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The facts of the JSON-LD context of schema.org 30.0, which the <a href="https://schema.org/">Schema.org</a> community publishes.
+ * The definitions in the JSON-LD context of schema.org 30.0, which the <a href="https://schema.org/">Schema.org</a>
+ * community publishes.
  *
  * <p>This table belongs to the stored format of descriptions. Any change would give a registered document other tags.
  */
@@ -42,10 +43,12 @@ final class SchemaOrgTerms {
             fibo-be-ge-ge https://spec.edmcouncil.org/fibo/ontology/BE/GovernmentEntities/GovernmentEntities/
             fibo-be-le-cb https://spec.edmcouncil.org/fibo/ontology/BE/LegalEntities/CorporateBodies/
             fibo-be-le-lp https://spec.edmcouncil.org/fibo/ontology/BE/LegalEntities/LegalPersons/
-            fibo-be-nfp-nfp https://spec.edmcouncil.org/fibo/ontology/BE/NotForProfitOrganizations/NotForProfitOrganizations/
+            fibo-be-nfp-nfp https://spec.edmcouncil.org/fibo/ontology/BE/\
+            NotForProfitOrganizations/NotForProfitOrganizations/
             fibo-be-oac-cctl https://spec.edmcouncil.org/fibo/ontology/BE/OwnershipAndControl/CorporateControl/
             fibo-fbc-dae-dbt https://spec.edmcouncil.org/fibo/ontology/FBC/DebtAndEquities/Debt/
-            fibo-fbc-pas-fpas https://spec.edmcouncil.org/fibo/ontology/FBC/ProductsAndServices/FinancialProductsAndServices/
+            fibo-fbc-pas-fpas https://spec.edmcouncil.org/fibo/ontology/FBC/ProductsAndServices/\
+            FinancialProductsAndServices/
             fibo-fnd-acc-cur https://spec.edmcouncil.org/fibo/ontology/FND/Accounting/CurrencyAmount/
             fibo-fnd-agr-ctr https://spec.edmcouncil.org/fibo/ontology/FND/Agreements/Contracts/
             fibo-fnd-arr-doc https://spec.edmcouncil.org/fibo/ontology/FND/Arrangements/Documents/

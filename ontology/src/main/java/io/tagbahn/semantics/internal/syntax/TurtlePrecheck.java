@@ -58,7 +58,6 @@ public final class TurtlePrecheck {
         new TurtlePrecheck(text, nestingMax, Strictness.STRICT, meter).run();
     }
 
-    /** Checks leniently. */
     public static Repaired repair(String text, int nestingMax, Warnings warnings, ParseMeter meter) {
         TurtlePrecheck check = new TurtlePrecheck(text, nestingMax, Strictness.LENIENT, meter);
         check.run();

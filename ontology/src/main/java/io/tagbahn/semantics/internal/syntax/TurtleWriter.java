@@ -16,7 +16,7 @@ import org.apache.jena.riot.out.NodeToLabel;
 import org.apache.jena.riot.system.PrefixMap;
 import org.apache.jena.riot.system.PrefixMapFactory;
 
-/** Writes a document as flat Turtle, in its own order and with its own prefixes. The same input gives the same bytes. */
+/** Writes a document as flat Turtle, in its own order and with its own prefixes. The output is deterministic. */
 public final class TurtleWriter {
 
     private static final Pattern PREFIX = Pattern.compile("([A-Za-z][\\w-]*+)?");

@@ -18,7 +18,7 @@ final class XmlOutput {
     private int lines = 1;
     private int tagStart;
 
-    /** @param isKept false for a trial, which writes nothing */
+    /** @param isKept false for a dry run, which writes nothing */
     XmlOutput(ParseMeter meter, boolean isKept) {
         this.meter = meter;
         this.isKept = isKept;

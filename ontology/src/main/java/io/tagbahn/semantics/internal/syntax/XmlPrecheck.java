@@ -84,7 +84,8 @@ public final class XmlPrecheck {
     /**
      * A text without DOCTYPE and entities.
      *
-     * @param datatypes resolves the relative {@code rdf:datatype} values, which Jena does not; call it in document order
+     * @param datatypes resolves the relative {@code rdf:datatype} values, which Jena does not; call it in document
+     *     order
      */
     public record Expanded(String text, UnaryOperator<String> datatypes) {}
 

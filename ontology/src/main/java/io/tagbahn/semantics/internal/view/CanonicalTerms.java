@@ -25,8 +25,9 @@ import org.apache.jena.graph.Triple;
 import org.apache.jena.vocabulary.XSD;
 
 /**
- * Gives all literals with one value the same term, so that patterns, joins and indexes need to compare only terms. Every literal
- * passes through it on its way into a selector. Rules see literals as they were stated, because their builtins depend on the datatypes.
+ * Maps all literals with the same value to one term, so that patterns, joins and indexes need to compare only terms.
+ * Every literal passes through it on its way into a selector. Rules see literals as they were stated, because their
+ * builtins depend on the datatypes.
  */
 public final class CanonicalTerms {
 
@@ -37,7 +38,10 @@ public final class CanonicalTerms {
     private static final Pattern ZONE = Pattern.compile("(?:Z|[+-]\\d\\d:\\d\\d)$");
     private static final Pattern UTC = Pattern.compile("(?:Z|[+-]00:00)$");
 
-    /** Spares a caller that binds an {@code Instant} for each call from converting it twice. */
+    /**
+     * A time that is already canonical. This spares a second conversion of the {@code Instant} that a caller binds for
+     * each call.
+     */
     private static final Pattern CANONICAL_TIME = Pattern.compile("[-\\d]++T(?!24)[:\\d]++(?:\\.\\d*[1-9])?Z");
 
     private CanonicalTerms() {}
@@ -61,7 +65,9 @@ public final class CanonicalTerms {
                 : Triple.create(triple.getSubject(), triple.getPredicate(), object);
     }
 
-    /** Returns the term that stands for a literal's value. Any other term, and an ill-typed literal, stands for itself. */
+    /**
+     * Returns the canonical term for a literal's value. Other terms and ill-typed literals are returned as they are.
+     */
     public static Node of(Node written) {
         Node term = SchemaOrg.withStandardDate(written);
         try {
@@ -137,7 +143,10 @@ public final class CanonicalTerms {
         return ZONE.matcher(time).find() ? time : time + "Z";
     }
 
-    /** A time of day keeps its zone if it falls on another day in UTC, where it would change its place among the others. */
+    /**
+     * Converts a time of day to UTC. It keeps its zone if it falls on another day in UTC, because the conversion would
+     * change its order.
+     */
     private static String inUtc(OffsetTime time) {
         OffsetTime utc = time.withOffsetSameInstant(ZoneOffset.UTC);
         return DateTimeFormatter.ISO_OFFSET_TIME.format(utc.isEqual(time) ? utc : time);

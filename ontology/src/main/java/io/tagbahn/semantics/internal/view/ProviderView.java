@@ -7,20 +7,21 @@ import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 
 /**
- * What the hosts of a provider see if other hosts make other statements about the same resources.
+ * The view in which some hosts of a provider are evaluated, because other hosts make different statements about the
+ * same resources.
  *
  * @param name the value of {@code ?provider} that selects these hosts
- * @param result stands for these hosts in the result of a query
- * @param own by the name of each resource that they describe
+ * @param result the term that stands for these hosts in the result of a query
+ * @param own what the view shows of each resource that these hosts describe, by the name of the resource
  */
 public record ProviderView(Node name, Node result, Map<Node, Own> own) {
 
     /**
-     * The statements about one resource that count.
+     * The statements about one resource that a view shows.
      *
-     * @param subjects all triples about these subjects of the reasoner's graph
-     * @param triples further ones
-     * @param hasAxioms whether the axioms about the resource's original IRI count too
+     * @param subjects the subjects in the reasoner's graph whose triples are all shown
+     * @param triples further triples to show
+     * @param hasAxioms whether the axioms about the resource's original IRI are shown too
      */
     public record Own(List<Node> subjects, List<Triple> triples, boolean hasAxioms) {}
 }

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.apache.jena.graph.Node;
 
 /**
- * The terms that mean the same. A view shows each group under one name, so that joins and comparisons need to know nothing of them.
- * Immutable.
+ * The terms that mean the same. A view shows each group under one name, so that joins and comparisons need to know
+ * nothing of them. Immutable.
  */
 public final class Synonyms {
 

@@ -15,7 +15,7 @@ import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
 import org.jspecify.annotations.Nullable;
 
-/** The described providers of a graph that have an absolute IRI, each with the generated IRIs of its versions. Immutable. */
+/** The generated IRIs of the versions of each described provider that has an absolute IRI. Immutable. */
 public final class Versions {
 
     /** @param isStated whether an ontology or a shared statement is about its original IRI */
@@ -29,7 +29,7 @@ public final class Versions {
 
     private final Synonyms synonyms;
 
-    /** By name, and by each version. */
+    /** The providers, by name and by each of their versions. */
     private final Map<Node, Provider> providers;
 
     private final Set<Node> merged;
@@ -47,7 +47,7 @@ public final class Versions {
     /**
      * Returns the versions after a change of some descriptions.
      *
-     * @param graph has the same shared triples as at all earlier changes
+     * @param graph must have the same shared triples as in all earlier calls
      */
     public Versions with(Collection<String> removed, Collection<String> added, Graph graph) {
         Map<Node, List<Node>> changed = new HashMap<>();
@@ -89,7 +89,7 @@ public final class Versions {
         return synonyms;
     }
 
-    /** Returns the provider that has a name or a version. */
+    /** Returns the provider whose name or version is this term, or null. */
     public @Nullable Provider find(Node term) {
         return providers.get(term);
     }
@@ -98,7 +98,7 @@ public final class Versions {
         return !merged.isEmpty() && merged.contains(name);
     }
 
-    /** Returns the names of the providers that have several versions, or {@linkplain Provider#isStated other statements}. */
+    /** Returns the names of the providers that are {@linkplain Provider#isMerged merged}. */
     public Set<Node> merged() {
         return Collections.unmodifiableSet(merged);
     }

@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
 /** One of the {@link Views} of a reasoner's graph, for one run of a query. Not thread-safe. */
 public final class ViewGraph extends GraphBase implements GraphView {
 
-    /** The pattern {@code ?provider JUDGED JUDGED} matches the providers that the view judges. The common view can only test them. */
+    /**
+     * The pattern {@code ?provider JUDGED JUDGED} matches the providers that are evaluated in the current view. The
+     * common view can test a given provider, but cannot list them.
+     */
     public static final Node JUDGED = NodeFactory.createURI("urn:tagbahn:reasoning:judged");
 
     /** A predicate with this prefix also matches the other copies of the named parts. */
@@ -51,10 +54,11 @@ public final class ViewGraph extends GraphBase implements GraphView {
     /**
      * Starts with the common view.
      *
-     * @param linksToProviders the predicates whose object is {@code ?provider}. If the views keep generated IRIs, a statement with one
-     *     of them leads to a provider's versions as well as to its original IRI.
-     * @param isDrained tests for the stored triples that no view shows, because their hosts are no rivals
-     * @param meter runs for each search, triple and followed edge, because a query can read for a long time without producing a row
+     * @param linksToProviders the predicates whose object is {@code ?provider}. If the views keep generated IRIs, a
+     *     statement with one of them leads to a provider's versions as well as to its original IRI.
+     * @param isDrained tests for the stored triples that no view shows, because none of their hosts can take calls
+     * @param meter runs for each search, triple and followed edge, because a query can read for a long time without
+     *     producing a row
      */
     public ViewGraph(
             Graph stored, Views views, Set<Node> linksToProviders, Predicate<Triple> isDrained, Runnable meter) {
@@ -76,7 +80,10 @@ public final class ViewGraph extends GraphBase implements GraphView {
         view = next;
     }
 
-    /** Returns a predicate that matches what any host says about a named part, and leaves the choice to {@link #holdTogether}. */
+    /**
+     * Returns a predicate that matches what any host says about a named part, and leaves the choice to
+     * {@link #holdTogether}.
+     */
     public static Node inAnyCopy(Node predicate) {
         return NodeFactory.createURI(IN_ANY_COPY + predicate.getURI());
     }
@@ -176,8 +183,8 @@ public final class ViewGraph extends GraphBase implements GraphView {
     }
 
     /**
-     * Returns whether some matches that start at one subject hold together. Those of a provider must hold in one of its own views, and
-     * those of a named part in one of its copies.
+     * Returns whether some matches that start at one subject come from a single source. The matches of a provider must
+     * all hold in one of its own views, and those of a named part in one of its copies.
      *
      * @param mayBePart false if the matches of another subject include these
      */
@@ -193,7 +200,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
             return holdIn(sources, matches.get());
         }
         List<ProviderView> copies = views.withPart(subject);
-        // A statement that no copy shows comes from a host that is no provider of the query.
+        // A statement that no copy shows comes from a host that is not a provider of the query.
         return !mayBePart
                 || copies.size() < 2
                 || holdIn(
@@ -209,7 +216,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
                         .allMatch(match -> findIn(source.own(), match).hasNext()));
     }
 
-    /** Returns whether a triple about an original IRI counts although the hosts have statements of their own about it. */
+    /** Returns whether a triple about an original IRI counts although the hosts describe that IRI themselves. */
     private static boolean isShared(Node predicate, Node object, ProviderView.Own described) {
         boolean isAxiom = predicate.equals(RDF.Nodes.type)
                 ? !object.isURI() || Facts.isSchemaTerm(object.getURI())
@@ -217,7 +224,10 @@ public final class ViewGraph extends GraphBase implements GraphView {
         return isAxiom && described.hasAxioms();
     }
 
-    /** Finds the matches of one pattern. Only the triples that several stored ones can yield are remembered, to skip duplicates. */
+    /**
+     * Finds the matches of one pattern. To skip duplicates, it remembers only the matches that several stored triples
+     * can yield.
+     */
     private final class Search extends NiceIterator<Triple> {
 
         private final Map<Node, ProviderView.Own> own;
@@ -304,7 +314,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
             return found;
         }
 
-        /** Returns a stored triple as the view shows it, or null if it is hidden, a duplicate or no match. */
+        /** Returns a stored triple as the view shows it, or null if it is hidden, is a duplicate or does not match. */
         private @Nullable Triple shown(Triple triple) {
             Node from = views.nameOf(triple.getSubject());
             Node link = synonyms.nameOf(triple.getPredicate());
@@ -341,7 +351,7 @@ public final class ViewGraph extends GraphBase implements GraphView {
         private boolean counts(Triple triple, Node name, Node link) {
             Node source = triple.getSubject();
             if (link.equals(DEPRECATED) && synonyms.hasOthers(source) && !source.equals(name)) {
-                return false; // it concerns a former name, and not what the name stands for
+                return false; // only a former name is deprecated, and not the concept
             }
             ProviderView.Own described = own.get(name);
             if (described == null) {

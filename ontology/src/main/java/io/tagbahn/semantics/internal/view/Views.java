@@ -11,11 +11,12 @@ import java.util.Set;
 import org.apache.jena.graph.Node;
 
 /**
- * The views of one graph. Most providers are judged in the <em>common view</em>, which has the statements of all hosts. The others each
- *  have a {@link ProviderView}. Immutable and thread-safe.
+ * The views of one graph. Most providers are evaluated in the <em>common view</em>, which has the statements of all
+ * hosts. The others each have a {@link ProviderView}. Immutable and thread-safe.
  *
- * <p>The views show all versions of a provider under its original IRI, unless the query asks about versions. Such a query sees each
- * version under its generated IRI, and reaches what others say about the original IRI through {@code prov:specializationOf}.
+ * <p>The views show all versions of a provider under its original IRI, unless the query asks about versions. Such a
+ * query sees each version under its generated IRI, and reaches what others say about the original IRI through
+ * {@code prov:specializationOf}.
  */
 public final class Views {
 
@@ -30,8 +31,8 @@ public final class Views {
     private final Map<Node, List<ProviderView>> byPart = new HashMap<>();
 
     /**
-     * @param versions those that are shown under their original IRI
-     * @param kept those that are shown under their generated IRI, if the query asks about versions
+     * @param versions the versions that are shown under their original IRI
+     * @param kept the versions that are shown under their generated IRI, if the query asks about versions
      * @param judgedApart the providers and versions that have host views, under their IRIs in the reasoner's graph
      * @param namesOfCopies the name of each description's copy of a named part
      * @param twins the versions that no view shows, because an equal one stands for them
@@ -133,7 +134,7 @@ public final class Views {
         return !byPart.isEmpty();
     }
 
-    /** Returns what a term of a query stands for. */
+    /** Returns the canonical term under which the views show a term of a query. */
     public Node termFor(Node written) {
         return nameOf(CanonicalTerms.of(written));
     }

@@ -22,7 +22,7 @@ public final class FreeHeap {
     /** When a collection last failed to make room for a response. */
     private static OptionalLong refusedNanos = OptionalLong.empty();
 
-    /** What was then live beside the tags, the hosts and that response. */
+    /** The heap that the application itself held at that time: all but the tags, the hosts and the response. */
     private static long otherBytes;
 
     private FreeHeap() {}
@@ -48,7 +48,10 @@ public final class FreeHeap {
         }
     }
 
-    /** Returns the part of the heap that long-lived data can fill: two thirds under the Serial and Parallel collectors, or else all. */
+    /**
+     * Returns the part of the heap that long-lived data can fill: two thirds under the Serial and Parallel collectors,
+     * or else all.
+     */
     public static long oldGenerationBytes() {
         return OldGeneration.BYTES;
     }
@@ -58,7 +61,7 @@ public final class FreeHeap {
         return oldGenerationBytes() / 4 * 3;
     }
 
-    /** Returns whether the heap's use stays within a limit after an allocation and all reserved ones. It may collect garbage. */
+    /** Returns whether an allocation and all reserved ones fit within a limit. It may collect garbage. */
     static synchronized boolean hasRoom(long bytes, long usedBytesMax) {
         if (usedBytes() + bytes <= usedBytesMax) {
             return true;
@@ -68,8 +71,8 @@ public final class FreeHeap {
     }
 
     /**
-     * Like {@link #hasRoom}, for the responses of watches, which are many and keep retrying. After a refusal, it collects no garbage for
-     * a minute unless that could change the verdict.
+     * Like {@link #hasRoom}, for the responses of watches, which are many and keep retrying. After a refusal, it
+     * collects no garbage for a minute unless that could change the verdict.
      *
      * @param decodedBytes the part of the bytes that is in the heap already
      */

@@ -8,15 +8,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Refuses a query with a misspelled negation until it has passed that check once, with any values and in any namespace. So no change of
- * the facts makes a running caller fail. Thread-safe.
+ * Refuses a query whose negation has a misspelled term. Once a query has passed this check, with any values and in any
+ * namespace, it is not checked again, so a change of the facts cannot make a running caller fail. Thread-safe.
  */
 final class AnsweredQueries {
 
     /** Beyond this number, no query is refused, because forgetting one could refuse a running caller. */
     static final int QUERIES_MAX = 10_000;
 
-    /** The hashes of the texts. */
+    /** The hashes of the texts of the queries that have passed the check. */
     private final Set<Integer> passed = ConcurrentHashMap.newKeySet();
 
     private final int max;

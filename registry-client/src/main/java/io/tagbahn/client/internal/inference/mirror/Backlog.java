@@ -5,7 +5,10 @@ import io.tagbahn.client.internal.transport.PollingContext;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** Changes that inference has yet to process. Lookups wait for them only while the oldest is younger than {@link Lag#PATIENCE}. */
+/**
+ * Changes that inference has yet to process. Lookups wait for them only while the oldest is younger than
+ * {@link Lag#PATIENCE}.
+ */
 final class Backlog {
 
     private final long arrivedNanos;
@@ -17,7 +20,7 @@ final class Backlog {
         this(polling, OptionalLong.empty());
     }
 
-    /** @param behindSinceNanos since when the client had not followed the registry, if the change arrives late for that reason */
+    /** @param behindSinceNanos when the client stopped following the registry, if that has delayed the change */
     Backlog(PollingContext polling, OptionalLong behindSinceNanos) {
         this.arrivedNanos = polling.nanos().getAsLong();
         this.sinceNanos = behindSinceNanos.orElse(arrivedNanos);
@@ -28,12 +31,12 @@ final class Backlog {
         return arrivedNanos;
     }
 
-    /** Returns since when answers may have lacked the oldest change. */
+    /** Returns the time from which answers may lack the oldest change. */
     long sinceNanos() {
         return sinceNanos;
     }
 
-    /** Completes when the work is done, or when the backlog is overdue, which it then notes in the lag. */
+    /** Completes when the work is done or the backlog is overdue. An overdue backlog is recorded in {@code lag}. */
     CompletableFuture<Void> await(CompletableFuture<?> work, Lag lag) {
         return CompletableFuture.anyOf(work, overdue).thenRun(() -> {
             if (!work.isDone()) {

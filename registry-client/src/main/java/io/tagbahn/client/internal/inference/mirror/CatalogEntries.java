@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The entries of a {@link CatalogMirror}, with the hashes that it needs to resume. Written by one thread at a time, and read by any. */
+/**
+ * The entries of a {@link CatalogMirror}, with the hashes that it needs to resume. Written by one thread at a time, and
+ * read by any.
+ */
 final class CatalogEntries {
 
     /** The entries that were actually added and removed. */
@@ -71,8 +74,8 @@ final class CatalogEntries {
     /**
      * Collects the pages of a snapshot. The entries stay as they are until it is committed.
      *
-     * <p>If the heap has no room for both the old and the new entries, the snapshot goes on for as long as its removals could make
-     * that room. It keeps only a few more entries, and leaves the others to the next snapshot.
+     * <p>If the heap cannot hold both the old and the new entries, loading continues as long as the snapshot's removals
+     * could free enough memory. Only a few more entries are then stored, and the next snapshot loads the rest.
      */
     final class Replacement {
         private final Set<String> unconfirmed = new HashSet<>();
@@ -114,7 +117,7 @@ final class CatalogEntries {
             return this;
         }
 
-        /** Returns whether another snapshot has to follow the commit. */
+        /** Returns whether entries were left out for lack of memory, so that another snapshot must follow. */
         boolean omitsEntries() {
             return excessBytes > HeapShare.STEP_BYTES;
         }

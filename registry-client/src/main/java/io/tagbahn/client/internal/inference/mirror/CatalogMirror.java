@@ -33,11 +33,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Mirrors the entries of one namespace: it lists them once, and then reads only the changes. An index reads them on demand, and a
- * copy follows them with long polls. One read runs at a time. Thread-safe.
+ * Mirrors the entries of one namespace: it lists them once, and then reads only the changes. An index reads them on
+ * demand, and a copy follows them with long polls. One read runs at a time. Thread-safe.
  *
- * <p>If its position expires, the mirror resumes: it sends the digests of its entries, and gets a snapshot of the buckets that differ.
- * The old entries stay in use until a snapshot is complete.
+ * <p>If its position expires, the mirror resumes: it sends the digests of its entries, and gets a snapshot of the
+ * buckets that differ. The old entries stay in use until a snapshot is complete.
  *
  * <p>If the entries exceed their {@link EntryBudget}, the mirror keeps those that it has, and resumes after a pause.
  */
@@ -50,8 +50,8 @@ public final class CatalogMirror {
         CompletionStage<Void> changed(List<String> added, List<String> removed);
 
         /**
-         * Called after {@link CatalogMirror#failure}, {@link CatalogMirror#degradedReason} or {@link CatalogMirror#behindSinceNanos}
-         * has changed. Must not block.
+         * Called after {@link CatalogMirror#failure}, {@link CatalogMirror#degradedReason} or
+         * {@link CatalogMirror#behindSinceNanos} has changed. Must not block.
          */
         default void statusChanged() {}
     }
@@ -74,7 +74,7 @@ public final class CatalogMirror {
      */
     private static final Duration WAIT_WHILE_INCOMPLETE = Duration.ofSeconds(1);
 
-    /** How long a complete copy that resumes waits for missing nodes, before it gives up their entries. */
+    /** How long a resuming copy waits for missing nodes before it drops their entries, if it was complete. */
     private static final Duration WAIT_FOR_COVERAGE = Duration.ofSeconds(3);
 
     /** How often the position may expire during one read. */
@@ -83,7 +83,7 @@ public final class CatalogMirror {
     private static final Duration PAGE = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-    /** The pause after a failure that does not pass by itself. Nodes log and count each denial. */
+    /** The pause after access was denied. It is long, because nodes log and count each denial. */
     private static final Duration DENIED_PAUSE = Duration.ofMinutes(5);
 
     /** The pauses while the entries do not fit. Each attempt costs a download and a garbage collection. */
@@ -119,7 +119,7 @@ public final class CatalogMirror {
 
     private int expiries;
 
-    /** How often the entries did not fit since the last snapshot, and the pause after the last time. */
+    /** The number of times that the entries exceeded their budget since the last complete snapshot. */
     private int refusals;
 
     private OptionalLong refusedNanos = OptionalLong.empty();
@@ -170,8 +170,8 @@ public final class CatalogMirror {
     }
 
     /**
-     * Completes once the listener has every change that was acknowledged before this call. A mirror that follows the changes, or is younger
-     * than {@code inference.tagsMaxAge}, counts as current.
+     * Completes once the listener has every change that was acknowledged before this call. A mirror that follows the
+     * changes, or is younger than {@code inference.tagsMaxAge}, counts as current.
      */
     public CompletableFuture<Void> refresh() {
         CompletableFuture<Void> result;
@@ -191,7 +191,10 @@ public final class CatalogMirror {
         return result;
     }
 
-    /** Finds out whether the listener has been handed every change that was acknowledged before a time. An open long poll cannot tell. */
+    /**
+     * Asks the registry whether the listener has received every change that was acknowledged before a time. An open
+     * long poll does not prove that.
+     */
     CompletableFuture<Boolean> hasChangesUpTo(long nanos) {
         Optional<String> token = position.map(Position::token);
         boolean hasReadSince;
@@ -241,7 +244,7 @@ public final class CatalogMirror {
         return DegradedReason.assumed(incomplete);
     }
 
-    /** Returns since when a copy has not been following the changes, for example because it has lost its position. */
+    /** Returns when a copy stopped following the changes, for example because its position expired. */
     public OptionalLong behindSinceNanos() {
         return behindSinceNanos;
     }
@@ -416,7 +419,12 @@ public final class CatalogMirror {
         return beginsSnapshot ? replaced : replaced.thenCompose(done -> readPages(Duration.ZERO));
     }
 
-    /** @param added new entries from a node that is still loading its catalog. A copy uses them at once, and stays marked as behind. */
+    /**
+     * Starts again after the position has expired.
+     *
+     * @param added new entries from a node that is still loading its catalog. A copy uses them at once, and stays
+     *     marked as behind.
+     */
     private CompletionStage<Void> resume(List<String> added) {
         startOver();
         if (isLoaded && !added.isEmpty() && state() == State.FOLLOWING) {

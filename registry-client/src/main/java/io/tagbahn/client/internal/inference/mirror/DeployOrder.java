@@ -10,8 +10,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Keeps a departure from overtaking the registrations before it, which take longer because the reasoner has to read them. A departed host stays
- * until the answers reflect a {@link ReadBarrier}. If that takes too long, the host leaves and the answers are stale. Confined to the copy's thread.
+ * Preserves the order of a deploy, in which new hosts register before the old ones leave. A registration takes longer
+ * to apply than a departure, because the reasoner has to read it. A departed host therefore stays in the answers until
+ * they reflect all changes before a {@link ReadBarrier}. If that takes too long, the host is removed and the answers
+ * are marked as stale. Confined to the copy's thread.
  */
 public final class DeployOrder {
 
@@ -23,14 +25,14 @@ public final class DeployOrder {
         private final long leftNanos;
         private CompletableFuture<Void> received = CompletableFuture.completedFuture(null);
         private OptionalLong receivedNanos = OptionalLong.empty();
-        /** Whether the graph may have lost its description before that of a successor has arrived. */
+        /** Whether the graph may have lost this host's description before its successor's has arrived. */
         private boolean mayLeaveGap;
 
         private Departure(long leftNanos) {
             this.leftNanos = leftNanos;
         }
 
-        /** Returns whether the earlier registrations have arrived, although they may be unread. */
+        /** Returns whether all earlier registrations have arrived. The reasoner may not have read them yet. */
         public boolean hasReceivedAll() {
             return received.isDone();
         }
@@ -64,7 +66,11 @@ public final class DeployOrder {
         this.listener = listener;
     }
 
-    /** @param hasReplica whether other hosts take its calls, so that it need not wait for a successor */
+    /**
+     * Records that a host has left.
+     *
+     * @param hasReplica whether other hosts take its calls, so that it need not wait for a successor
+     */
     public Departure add(long leftNanos, boolean hasReplica) {
         Departure departure = new Departure(leftNanos);
         if (!hasReplica) {
@@ -79,7 +85,10 @@ public final class DeployOrder {
         return other.canTakeCalls() && other.serviceName().equals(host.serviceName());
     }
 
-    /** Call it if a successor may have been replaced too, before the copy has seen its hosts. */
+    /**
+     * Makes the pending departures wait for a new barrier. This is needed if a successor may itself have been replaced
+     * before the copy saw its hosts.
+     */
     public void renewBarriers() {
         for (Departure departure : pending) {
             departure.received = nextBarrier();
@@ -87,13 +96,16 @@ public final class DeployOrder {
         }
     }
 
-    /** Call it if a new provider has turned out to have no host. */
+    /** Records that a new provider has turned out to have no host, and renews the barriers. */
     public void successorMissed() {
         pending.forEach(departure -> departure.mayLeaveGap |= departure.hasReceivedAll());
         renewBarriers();
     }
 
-    /** Listens to each barrier once. A callback for each departure and renewal would fill the heap when many providers leave. */
+    /**
+     * Returns the next barrier, and subscribes to it only once. A callback for each departure and renewal would fill
+     * the heap when many providers leave.
+     */
     @SuppressWarnings("ReferenceEquality") // compares identities
     private CompletableFuture<Void> nextBarrier() {
         CompletableFuture<Void> next = barrier.next();
@@ -104,7 +116,11 @@ public final class DeployOrder {
         return next;
     }
 
-    /** @param unread the changes that have arrived, but that the answers do not reflect yet */
+    /**
+     * Ends the departures whose earlier registrations the answers now reflect.
+     *
+     * @param unread the changes that have arrived, but that the answers do not reflect yet
+     */
     public void advance(Lag unread) {
         pending.removeIf(departure -> departure.hasReadAll(unread));
     }

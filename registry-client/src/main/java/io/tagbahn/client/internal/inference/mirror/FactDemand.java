@@ -18,19 +18,25 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which facts the reasoner of one namespace reads for its queries. It admits the predicates of every query, until a run
- * needs too much memory. It then sheds load: it admits the queries with the fewest facts first, and stays below the size of that run.
- * Not thread-safe.
+ * Decides which facts the reasoner of one namespace reads for its queries. It admits the predicates of every query,
+ * until a run needs too much memory. It then sheds load: it admits the queries with the fewest facts first, and stays
+ * below the size of that run. Not thread-safe.
  */
 final class FactDemand {
 
-    /** A new set of predicates costs a run over all facts, so any further query asks for all predicates. */
+    /**
+     * The most distinct sets of predicates. Each new set costs a run over all facts, so any further query requests all
+     * predicates.
+     */
     static final int REQUESTS_MAX = 100;
 
-    /** The share of a failed run's facts that later runs may read. The margin keeps small changes from repeating the failure. */
+    /**
+     * The share of a failed run's facts that later runs may read. The margin keeps small changes from repeating the
+     * failure.
+     */
     private static final double SHARE_AFTER_OVERFLOW = 0.9;
 
-    /** After an overflow, a query that has not been asked for this long leaves its room to the others. */
+    /** After an overflow, a query that has not been used for this long no longer counts. */
     private static final Duration IDLE_MAX = Duration.ofMinutes(1);
 
     /** A run that needed too much memory. */
@@ -52,12 +58,15 @@ final class FactDemand {
         this.counts = counts;
     }
 
-    /** Returns the reasoner for the next run. It is the same object until the ontologies or the admitted predicates change. */
+    /** Returns the reasoner for the next run, which changes only with the ontologies or the admitted predicates. */
     Optional<TagReasoner> reasoner() {
         return Optional.ofNullable(admitted);
     }
 
-    /** Sets the reasoner for the current ontologies. New ontologies, or enough time, give the refused queries another try. */
+    /**
+     * Sets the reasoner for the current ontologies. New ontologies, or enough time, give the refused queries another
+     * try.
+     */
     void use(TagReasoner current) {
         if (!current.equals(base)) {
             base = current;
@@ -77,7 +86,7 @@ final class FactDemand {
         }
     }
 
-    /** Forgets the selectors that have not been asked for this long. */
+    /** Forgets the selectors that have not been used for this long. */
     void forgetSelectors(Duration idleTime) {
         requestedNanos
                 .entrySet()
@@ -99,7 +108,7 @@ final class FactDemand {
         }
     }
 
-    /** Notes a failed run, and returns whether the next one leaves out some of its queries, and so may succeed. */
+    /** Records a failed run. Returns whether the next run leaves out some of its queries, and so may succeed. */
     boolean shed(TagReasoner used, Throwable failure) {
         if (failure instanceof InvalidArgument reason
                 && (reason.field().equals(ReasoningLimits.SIZE) || OntologyBudget.isRefusal(reason))) {
@@ -146,7 +155,10 @@ final class FactDemand {
         }
     }
 
-    /** Returns the union of the requests that fit. The smallest one always does, because refusing it would help no other. */
+    /**
+     * Returns the union of the requests that fit within {@code factsMax}. The smallest request is always included,
+     * because refusing it would not help any other.
+     */
     private PredicateSet smallestRequests(TagReasoner reasoner, long factsMax) {
         List<PredicateSet> requests = requestedNanos.keySet().stream()
                 .sorted(Comparator.comparingLong(request -> counts.withPredicate(readFor(request, reasoner))))

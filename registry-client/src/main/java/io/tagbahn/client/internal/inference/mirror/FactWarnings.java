@@ -12,7 +12,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Logs the facts that a reasoner could not use, once for as long as each problem lasts, and why its runs are slow. Thread-safe. */
+/**
+ * Logs the facts that a reasoner could not use, and why its runs are slow. A problem is logged only once while it
+ * lasts. Thread-safe.
+ */
 final class FactWarnings {
 
     /** Every description is incomplete for a moment while its tags arrive or leave, so a warning waits this long. */
@@ -69,7 +72,7 @@ final class FactWarnings {
         }
     }
 
-    /** Says once what keeps the reasoning from being local, after a run has ended so late that answers were stale. */
+    /** Logs once what prevents local reasoning. Called after a run that ended so late that answers were stale. */
     synchronized void fellBehind(Duration delay, String obstacle) {
         if (!hasExplainedDelay) {
             hasExplainedDelay = true;

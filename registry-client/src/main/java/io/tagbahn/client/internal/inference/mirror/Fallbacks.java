@@ -27,8 +27,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The rules of fallback for inference in the client, which tries one namespace after another as the registry does.
  *
- * <p>A token gets results from its namespace's fallbacks even if it may not list their tags. The registry then has to run
- * the query.
+ * <p>A token gets results from its namespace's fallbacks even if it may not list their tags. The registry then has to
+ * run the query.
  */
 public final class Fallbacks {
 
@@ -53,7 +53,11 @@ public final class Fallbacks {
                 });
     }
 
-    /** @param own empty if the token chooses the namespace, which may then be any of the usable ones */
+    /**
+     * Returns the fallback list, or empty if it is ambiguous or has a namespace that the token may not use.
+     *
+     * @param own the client's namespace, or empty if the token chooses it. It may then be any of the usable ones.
+     */
     private static Optional<List<Namespace>> listOf(Optional<Namespace> own, List<NamespaceStatus> usable) {
         List<NamespaceInfo> definitions =
                 usable.stream().map(NamespaceStatus::definition).toList();
@@ -68,7 +72,7 @@ public final class Fallbacks {
                 : Optional.empty();
     }
 
-    /** Returns true if a lookup goes on to the next namespace, because it has found no confirmed instance that can take calls. */
+    /** Returns whether a lookup must try the next namespace, having found no confirmed instance that can take calls. */
     public static boolean continues(Inferred found) {
         return availability(found) != Availability.CONFIRMED;
     }
@@ -98,7 +102,7 @@ public final class Fallbacks {
         return found;
     }
 
-    /** Notes that a selector, which the registry cannot run, has not searched the fallbacks that the token may not list. */
+    /** Adds the diagnostic that a selector has skipped the fallback namespaces whose tags the token may not list. */
     public static Inferred unsearched(Inferred found) {
         return found.withDiagnostic("a selector searches only the fallback namespaces whose tags it can list;"
                 + " name the client's namespace and let its token read the fallbacks");
@@ -120,7 +124,8 @@ public final class Fallbacks {
                 hosts, query, Providers.NONE, closure, found.examined().degradedReason());
         return combine(empty, new Inferred(own))
                 .withDiagnostic(
-                        "in fallback namespaces, only the tags that the registry's own inference finds were"
-                                + " examined; to examine all, name the client's namespace and let its token read the fallbacks");
+                        "in fallback namespaces, only the tags that the registry's own inference finds were examined;"
+                                + " to examine all, name the client's namespace"
+                                + " and let its token read the fallbacks");
     }
 }

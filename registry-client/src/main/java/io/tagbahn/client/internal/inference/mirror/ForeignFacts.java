@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Marks the facts in an explanation that a matching host has not registered itself. An index fetches the hosts of those facts
- * with the lookup. For a copy, an instance of this class watches them, on the copy's thread.
+ * Marks the facts in an explanation that a matching host has not registered itself. An index fetches the hosts of those
+ * facts with the lookup. For a copy, an instance of this class watches them, on the copy's thread.
  */
 public final class ForeignFacts implements HostWatches.Subscriber {
 
@@ -34,7 +34,7 @@ public final class ForeignFacts implements HostWatches.Subscriber {
     /** The facts in the last explanations, with their hosts once the registry has responded. */
     private final Map<String, Optional<HostWatches.Hosts>> watched = new HashMap<>();
 
-    /** The facts of the first explanations whose hosts are on their way. Later facts delay no answer. */
+    /** The facts of the first explanations whose hosts are still loading. Only these delay an answer. */
     private @Nullable Set<String> awaited;
 
     /** @param listener called if a mark may have changed */
@@ -49,7 +49,7 @@ public final class ForeignFacts implements HostWatches.Subscriber {
         return explanation.stream().flatMap(step -> factsOf(step, tag, catalog));
     }
 
-    /** Returns the registered tags that state a step, unless the step belongs to every host that has the matching tag. */
+    /** Returns the registered tags that state a step, unless every host with the matching tag states it too. */
     private static Stream<String> factsOf(String step, String tag, CatalogMirror catalog) {
         if (!step.endsWith(Match.TAG)) {
             return Stream.empty();
@@ -66,7 +66,11 @@ public final class ForeignFacts implements HostWatches.Subscriber {
                         .filter(catalog::contains);
     }
 
-    /** @param hostsOf returns the hosts of a fact, or empty if they are not known */
+    /**
+     * Marks the steps of each explanation whose fact one of the match's hosts has not registered.
+     *
+     * @param hostsOf returns the hosts of a fact, or empty if they are not known
+     */
     public static List<SemanticMatch> mark(
             List<SemanticMatch> matches, CatalogMirror catalog, Function<String, Optional<List<Instance>>> hostsOf) {
         List<SemanticMatch> marked = new ArrayList<>(matches.size());

@@ -29,8 +29,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the instances of the tags that a {@code SemanticCopy}'s queries match in one namespace. Confined to the copy's
- * thread.
+ * Watches the instances of the tags that a {@code SemanticCopy}'s queries match in one namespace. Confined to the
+ * copy's thread.
  *
  * <p>Each tag is watched once, however many queries match it. New tags get a watch of their own, so the other watches
  * stay open. Small watches are merged once there are many. No watch is large, because each poll sends all of its tags.
@@ -42,7 +42,7 @@ public final class HostWatches {
 
     private static final int TAGS_PER_WATCH_MAX = 256;
 
-    /** The factor by which other statements may enlarge a watch of types. */
+    /** The largest factor by which a watch may exceed {@link #TAGS_PER_WATCH_MAX}; see {@link #tagsPerWatch}. */
     private static final int WATCH_GROWTH_MAX = 8;
 
     /**
@@ -196,7 +196,10 @@ public final class HostWatches {
         }
     }
 
-    /** The statements of providers share the watches of their types, so that following them costs no further request. */
+    /**
+     * Returns the size of the watches for these tags. Only types and tags other than statements count towards the
+     * limit, so that a provider's other statements share the watch of its type and cost no further request.
+     */
     private static int tagsPerWatch(List<WatchedTag> all) {
         long types = all.stream()
                 .filter(tag -> !tag.spelling.contains("> <") || NamedParts.isType(tag.spelling))
@@ -233,7 +236,7 @@ public final class HostWatches {
         }
     }
 
-    /** Looks up the tags that exist but have no host, whose watches may be behind the others. If that fails, so do those watches. */
+    /** Looks up the tags that exist but have no known host, because their watches may be behind the others. */
     CompletionStage<Void> refreshEmptyTags(Predicate<String> exists) {
         List<String> empty =
                 tags.keySet().stream().filter(this::isEmpty).filter(exists).toList();

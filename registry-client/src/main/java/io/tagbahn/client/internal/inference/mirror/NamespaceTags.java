@@ -26,15 +26,18 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tags of one namespace, indexed under the current ontologies or under the reasoner's conclusions. An index and a copy both
- * answer from it. Confined to its {@link #thread}, except where noted.
+ * The tags of one namespace, indexed under the current ontologies or under the reasoner's conclusions. An index and a
+ * copy both answer from it. Confined to its {@link #thread}, except where noted.
  */
 public final class NamespaceTags implements CatalogMirror.Listener {
 
     /** Follows the changes, on the tags' thread. */
     public interface Listener {
 
-        /** Called before a change. Returns the entries to remove now, and must {@linkplain NamespaceTags#remove remove} the others later. */
+        /**
+         * Called before a change is applied. Returns the entries to remove now. The listener must
+         * {@linkplain NamespaceTags#remove remove} the others later.
+         */
         List<String> withhold(List<String> added, List<String> removed);
 
         /** Returns whether facts will probably be removed in a moment. */
@@ -46,7 +49,7 @@ public final class NamespaceTags implements CatalogMirror.Listener {
         /** Called after entries have been added to the index or removed from it. */
         void tagsChanged(TermClosure closure, List<String> added, List<String> removed);
 
-        /** Called if the closure, a failure or a mark may have changed. */
+        /** Called if the closure, a failure, or the staleness or completeness of the tags may have changed. */
         void statusChanged();
 
         /** Called if the result of a selector's query may have changed. */
@@ -185,7 +188,7 @@ public final class NamespaceTags implements CatalogMirror.Listener {
         }
     }
 
-    /** Notes why the conclusions of a copy may be out of date. */
+    /** Records in {@code lag} why the conclusions of a copy may be out of date. */
     public void noteLag(Lag lag) {
         runs.failure().ifPresent(lag::reasoningFailed);
         entries.behindSinceNanos().ifPresent(lag::lacksChange);
@@ -222,12 +225,12 @@ public final class NamespaceTags implements CatalogMirror.Listener {
         }
     }
 
-    /** Fetches and applies the ontologies, because a host's new tags may use a concept that was uploaded just before them. */
+    /** Fetches and applies the ontologies, because a host's new tags may use a concept that was just uploaded. */
     public CompletableFuture<Void> refreshOntologies() {
         return ontologies.current().thenRunAsync(this::applyOntologies, thread);
     }
 
-    /** Returns whether the index reflects the latest ontologies, after they have been {@linkplain #applyOntologies applied}. */
+    /** Returns whether the index reflects the latest ontologies. Call {@link #applyOntologies} first. */
     public boolean usesLatestOntologies() {
         return reasoningFailure().isEmpty() && !ontologies.latest().isDelegated() && !runs.hasUnreadOntologies();
     }
@@ -309,14 +312,18 @@ public final class NamespaceTags implements CatalogMirror.Listener {
                 added.stream().filter(tag -> !reduced.holds(tag)).toList(), List.of());
     }
 
-    /** Returns the tags at the start of a run, which indexes them under its conclusions. */
+    /** Starts to collect the changes during a run, and returns the index from which the run starts. */
     TagIndex runStarted() {
         thread.assertCurrent();
         changedDuringRun = new HashMap<>();
         return index;
     }
 
-    /** @param concluded empty if the run has failed */
+    /**
+     * Replaces the index with the run's, and applies the changes that arrived during the run.
+     *
+     * @param concluded the index under the run's conclusions, or empty if the run has failed
+     */
     void runEnded(Optional<TagIndex> concluded) {
         thread.assertCurrent();
         List<String> added = new ArrayList<>();
@@ -333,7 +340,7 @@ public final class NamespaceTags implements CatalogMirror.Listener {
         statusChanged();
     }
 
-    /** Also leads to a call of {@link ReasonerRuns#use}, if anybody follows the conclusions. Thread-safe. */
+    /** Notifies the listener, if there is one, which leads to a call of {@link ReasonerRuns#use}. Thread-safe. */
     @Override
     public void statusChanged() {
         if (listener.isPresent()) {

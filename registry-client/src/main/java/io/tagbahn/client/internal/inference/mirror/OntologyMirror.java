@@ -46,7 +46,8 @@ import org.slf4j.LoggerFactory;
  * Follows the registry's ontologies, and compiles each version once. Fetches only the documents that have changed.
  * Thread-safe.
  *
- * <p>A version that exceeds its {@link OntologyBudget} is left to the registry. With a reasoner, the previous version stays in use.
+ * <p>If a version exceeds its {@link OntologyBudget}, the registry runs the queries. A client with a reasoner of its
+ * own keeps the previous version instead.
  */
 public final class OntologyMirror implements OntologySource {
 
@@ -68,7 +69,7 @@ public final class OntologyMirror implements OntologySource {
     /** Parses documents and waits for the reasoner. Its queue holds one task, because updates run one at a time. */
     private final ExecutorService compiler;
 
-    /** The last update, and the version that the registry reported before it. */
+    /** The last update. It was started for {@link #requestedVersion}. */
     @GuardedBy("this")
     private CompletableFuture<Compiled> update = CompletableFuture.completedFuture(Compiled.NONE);
 
@@ -79,7 +80,10 @@ public final class OntologyMirror implements OntologySource {
     private Map<String, Parsed> documents = Map.of();
     private String reportedVersion = "";
     private OntologyScope scope = OntologyScope.EVERYTHING;
-    /** The version that the documents yield. It differs from the reported one while a change reaches the nodes. */
+    /**
+     * The version that is computed from the documents. It differs from the version that the registry reports while a
+     * change spreads among the nodes.
+     */
     private volatile Optional<String> documentsVersion = Optional.empty();
     /** When to run the reasoner again after it reached its time limit; a busy machine may have been the cause. */
     private volatile OptionalLong retryNanos = OptionalLong.empty();
@@ -87,7 +91,7 @@ public final class OntologyMirror implements OntologySource {
     /** Tracks how long the oldest unfinished update has been pending. */
     private volatile Optional<Backlog> backlog = Optional.empty();
 
-    /** When the registry last had the version of the documents. */
+    /** When the registry last confirmed the version of the documents. */
     private volatile long confirmedNanos;
 
     private volatile Compiled latest = Compiled.NONE;
@@ -202,7 +206,7 @@ public final class OntologyMirror implements OntologySource {
                 });
     }
 
-    /** Starts again if a listed document is gone and the list has changed. */
+    /** Fetches and compiles the listed documents. Starts again if one of them is gone and the list has changed. */
     private CompletableFuture<Void> fetchAndCompile(NodeAffinity source, List<OntologyInfo> infos, String reported) {
         if (mayHaveLostDocuments(infos)) {
             return CompletableFuture.completedFuture(null);
@@ -222,7 +226,10 @@ public final class OntologyMirror implements OntologySource {
                 });
     }
 
-    /** A registry that has restarted without its data gets as much time to regain its ontologies as its hosts. */
+    /**
+     * Returns whether documents may be missing only because the registry has just restarted without its data. It gets
+     * as much time to regain its ontologies as to regain its hosts.
+     */
     private boolean mayHaveLostDocuments(List<OntologyInfo> infos) {
         long restartNanos = runtime.calls().restarts().lastRestartNanos().orElse(confirmedNanos);
         long sinceNanos = runtime.nanos().getAsLong() - restartNanos;

@@ -24,10 +24,11 @@ public interface OntologySource {
     /**
      * The outcome of compiling the ontologies.
      *
-     * @param closure that of the last version that could be compiled
+     * @param closure the closure of the last version that could be compiled
      * @param failure why the newest version could not be compiled
      * @param delegatedVersion the newest version, if it does not fit the heap, so that the registry runs the queries
-     * @param reasoner present if a reasoner reads the tags; the closure then lacks its conclusions, which differ by namespace
+     * @param reasoner present if a reasoner reads the tags; the closure then lacks its conclusions, which differ by
+     *     namespace
      */
     record Compiled(
             Optional<TermClosure> closure,
@@ -43,7 +44,7 @@ public interface OntologySource {
             return new Compiled(Optional.of(closure), Optional.empty(), Optional.empty(), Optional.empty());
         }
 
-        /** Runs a reasoner, unless that has to wait for the tags. */
+        /** Compiles the ontologies with a reasoner. One that reads the tags is only prepared here, and runs later. */
         static Compiled of(
                 Collection<Ontology> ontologies, OntologyScope scope, Reasoning reasoning, MemoryBudget budget) {
             if (!reasoning.readsTags()) {
@@ -132,7 +133,10 @@ public interface OntologySource {
     /** Checks for a new version, and completes once it has been compiled or has failed. */
     CompletableFuture<Compiled> current();
 
-    /** Like {@link #current}, but returns the previous version if the new one takes more than a moment, and notes that in the lag. */
+    /**
+     * Like {@link #current}, but returns the previous version if the new one takes more than a moment, and records the
+     * delay in {@code lag}.
+     */
     CompletableFuture<Compiled> recent(Lag lag);
 
     /** Identifies where the ontologies come from and how they are reasoned over. It is the same after a restart. */
@@ -140,7 +144,7 @@ public interface OntologySource {
 
     /** Returns the key under which the result of a query is cached. */
     default LookupQuery.Semantic cacheKey(HostQuery query) {
-        // The cache and its file know only patterns, so an IRI stands for a selector.
+        // The cache and its file store only patterns, so a selector is represented by an IRI.
         MatchQuery pattern = query instanceof SparqlSelector selector
                 ? MatchQuery.of(new TagPattern.Concept(
                                 new Iri(LookupQuery.Semantic.SELECTOR_PREFIX + selector.fingerprint())))
@@ -167,7 +171,7 @@ public interface OntologySource {
         }
     }
 
-    /** Returns whether these are the registry's ontologies, and have a term. */
+    /** Returns whether these are the registry's ontologies and they mention a term. */
     default boolean registryMentions(String term) {
         return this instanceof OntologyMirror
                 && latest().closure().filter(closure -> closure.mentions(term)).isPresent();

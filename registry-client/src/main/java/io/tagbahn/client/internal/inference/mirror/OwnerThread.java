@@ -5,12 +5,15 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The executor to which the state of an index or a copy is confined. Like grpc-java's {@code SynchronizationContext}, it lets
- * that state assert that it is used only by the executor's tasks. Thread-safe.
+ * The executor to which the state of an index or a copy is confined. Like grpc-java's {@code SynchronizationContext},
+ * it lets that state assert that it is used only by the executor's tasks. Thread-safe.
  */
 public final class OwnerThread implements Executor {
 
-    /** How long the idle threads of an index or a copy wait for work. Starting them again is a large part of the cost of a small change. */
+    /**
+     * How long the idle threads of an index or a copy wait for work. Starting them again is a large part of the cost of
+     * a small change.
+     */
     public static final long IDLE_SECONDS = 5;
 
     private final Executor serial;

@@ -6,7 +6,10 @@ import io.tagbahn.client.internal.transport.PollingContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Finds out when a copy has received all that the registry had acknowledged in one namespace. Confined to the copy's thread. */
+/**
+ * Waits until a copy has received every change that the registry had acknowledged in one namespace. Confined to the
+ * copy's thread.
+ */
 public final class ReadBarrier {
 
     /** Limits the pause between two checks to 800 ms. */
@@ -22,7 +25,10 @@ public final class ReadBarrier {
         this.watches = watches;
     }
 
-    /** Completes once the changes from before this call have arrived, and never fails. The calls during one round share the next. */
+    /**
+     * Completes once the changes from before this call have arrived, and never fails. All calls during one round of
+     * checks share the next round.
+     */
     CompletableFuture<Void> next() {
         if (hasLastBegun) {
             hasLastBegun = false;

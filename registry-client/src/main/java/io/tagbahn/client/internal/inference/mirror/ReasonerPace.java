@@ -3,10 +3,13 @@ package io.tagbahn.client.internal.inference.mirror;
 
 import java.time.Duration;
 
-/** Keeps the reasoner runs of one index or copy to a quarter of one core, as a token bucket does. Used by one thread at a time. */
+/**
+ * A token bucket that limits the reasoner runs of one index or copy to a quarter of one core. Used by one thread at a
+ * time.
+ */
 final class ReasonerPace {
 
-    /** A run uses up this multiple of its CPU time. */
+    /** A run is charged this multiple of its CPU time. */
     private static final int TIME_PER_RUN = 4;
 
     /** The size of the bucket, so that an occasional change starts the reasoner at once. */
@@ -18,7 +21,10 @@ final class ReasonerPace {
         this.usedUntilNanos = nowNanos;
     }
 
-    /** Only CPU time counts. A run that a garbage collection or a busy machine has held up must not delay the next one as well. */
+    /**
+     * Charges a run by its CPU time. A run that a garbage collection or a busy machine has held up must not delay the
+     * next one as well.
+     */
     void charge(long beganNanos, long cpuNanos) {
         usedUntilNanos += Math.max(0, beganNanos - usedUntilNanos) + TIME_PER_RUN * cpuNanos;
     }

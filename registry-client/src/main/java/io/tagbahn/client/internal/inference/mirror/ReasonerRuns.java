@@ -40,23 +40,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the reasoner in the background whenever the ontologies, or the facts of one namespace that it reads, have changed.
- * All changes that arrive during a run share the next one.
- * Confined to the thread of its {@link NamespaceTags}, except where noted.
+ * Runs the reasoner in the background whenever the ontologies, or the facts of one namespace that it reads, have
+ * changed. All changes that arrive during a run share the next one. Confined to the thread of its
+ * {@link NamespaceTags}, except where noted.
  */
 public final class ReasonerRuns {
 
     private static final Logger log = LoggerFactory.getLogger(ReasonerRuns.class);
 
-    /** How long a run waits for {@linkplain NamespaceTags#expectsRemovals removals}, so that a changed description needs only one run. */
+    /**
+     * How long a run waits for {@linkplain NamespaceTags#expectsRemovals removals}, so that a changed description needs
+     * only one run.
+     */
     private static final Duration REMOVAL_WAIT = Duration.ofMillis(100);
 
     /** @param done completes when the run has ended, even if it has failed */
     private record Run(Backlog backlog, CompletableFuture<Void> done) {}
 
     /**
-     * @param run the number of the run that built the graph, or a negative one that identifies a graph {@linkplain #with with disputes}
-     * @param changedNanos since when answers may have lacked the oldest change that this run was the first to read
+     * The graph that a run has built.
+     *
+     * @param run the number of that run, or a negative number that identifies a graph {@linkplain #with with disputes}
+     * @param changedNanos the time from which answers may have lacked the oldest change that this run was the first to
+     *     read
      * @param queried the predicates that a query may use on this graph
      */
     public record Graph(FactGraph facts, long run, long changedNanos, PredicateSet queried) {}
@@ -142,7 +148,7 @@ public final class ReasonerRuns {
         TagReasoner next = demand.reasoner().orElse(null);
         if (next != null && (!next.equals(reasoner) || runToRepeat == ended)) {
             if (reasoner != null && !next.queried().containsAll(reasoner.queried())) {
-                failure = Optional.empty(); // it now concerns only the queries that are refused
+                failure = Optional.empty(); // the failure now concerns only the queries that are refused
             }
             runToRepeat = -1;
             reasoner = next;
@@ -151,7 +157,11 @@ public final class ReasonerRuns {
         }
     }
 
-    /** @param removed any entries, whether or not they state facts */
+    /**
+     * Records changed facts, and queues a run if they can affect the conclusions.
+     *
+     * @param removed any entries, whether or not they state facts
+     */
     void change(List<String> addedFacts, List<String> removed) {
         thread.assertCurrent();
         boolean hasChanged = false;
@@ -183,7 +193,10 @@ public final class ReasonerRuns {
         return matters(fact);
     }
 
-    /** Returns whether a fact can affect the conclusions. The others are kept too, because new ontologies or selectors may make them matter. */
+    /**
+     * Returns whether a fact can affect the conclusions. The others are kept too, because new ontologies or selectors
+     * may make them matter.
+     */
     public boolean matters(String fact) {
         return reasoner == null || reasoner.reads(fact);
     }
@@ -193,7 +206,7 @@ public final class ReasonerRuns {
         return facts.contains(entry) && matters(entry);
     }
 
-    /** Makes each run keep a graph with these predicates, and starts one if they did not so far. */
+    /** Makes each run keep a graph with these predicates. Queues a run if no graph was kept so far. */
     public void keepGraph(PredicateSet predicates) {
         thread.assertCurrent();
         if (!keepsGraph && reasoner != null) {
@@ -235,7 +248,7 @@ public final class ReasonerRuns {
         return graph;
     }
 
-    /** Returns a graph in which some hosts disagree. To a query, it is a new graph. */
+    /** Applies the disputes among hosts to a graph. The result has a new number, so queries run on it again. */
     public Graph with(Graph built, Disputes disputes, long changedNanos) {
         thread.assertCurrent();
         return new Graph(
@@ -287,7 +300,10 @@ public final class ReasonerRuns {
         return Optional.ofNullable(running == null ? queued : running).map(Run::backlog);
     }
 
-    /** Completes when a run has read all changes so far. Unless that is the first run, it gives up after a moment. */
+    /**
+     * Completes when a run has read all changes so far. It always waits for the first run, but for later runs only
+     * until their {@link Backlog} is overdue.
+     */
     public CompletableFuture<Void> await(Lag lag) {
         thread.assertCurrent();
         Run first = running == null ? queued : running;
@@ -374,7 +390,10 @@ public final class ReasonerRuns {
         });
     }
 
-    /** The first run also loads Jena's classes. A run for other predicates is rare, and a selector is waiting for it. */
+    /**
+     * Returns whether a run is subject to the {@link ReasonerPace}. The first run is exempt, because it also loads
+     * Jena's classes. So is a run for other predicates, which is rare and has a selector waiting for it.
+     */
     private boolean isPaced(TagReasoner next) {
         return next.queried().equals(lastQueried);
     }

@@ -4,7 +4,7 @@ package io.tagbahn.client.internal.inference.mirror;
 import io.tagbahn.client.internal.watches.ClientContext;
 import java.util.function.Supplier;
 
-/** The CPU time of one run of the reasoner or a query. Measured on the run's thread, and charged on any after the run has ended. */
+/** The CPU time of one run of the reasoner or a query. It is measured on the run's thread, and charged afterwards. */
 final class RunCost {
 
     private final ClientContext client;

@@ -21,17 +21,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Reads the records that tell the reasoner which statements about named parts belong to a description. That is needed only if hosts
- * disagree about such a part. A description stays withheld while none of its hosts is up, so this class starts the reasoner again once
- * one is. Confined to the thread of the tags, except where noted.
+ * Fetches the registrations that tell the reasoner which statements about named parts belong to a description. They are
+ * needed only if hosts disagree about such a part. The reasoner withholds the description while none of its hosts is
+ * up, so this class starts the reasoner again once one is. Confined to the thread of the tags, except where noted.
  */
 public final class WithheldDescriptions implements HostWatches.Subscriber {
 
     private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
     /**
-     * @param facts those of each record
-     * @param isComplete false if a host's record may be missing
+     * What was read from the hosts' registrations.
+     *
+     * @param facts the facts of each registration
+     * @param isComplete false if a host's registration may be missing
      */
     record Records(List<List<String>> facts, boolean isComplete) {
         static final Records NONE = new Records(List.of(), /* isComplete= */ true);
@@ -71,7 +73,7 @@ public final class WithheldDescriptions implements HostWatches.Subscriber {
     }
 
     /**
-     * Reads the record of one host of each tag. It never fails. Thread-safe.
+     * Reads the registration of one host of each tag. The result never fails. Thread-safe.
      *
      * @param moving hosts whose tags are changing, and that lookups may not find under their new ones yet
      */

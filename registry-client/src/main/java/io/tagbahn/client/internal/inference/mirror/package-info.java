@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps the client's picture of the registry up to date: the ontologies, the tags, what the reasoner concludes from
+ * Keeps the client's mirror of the registry up to date: the ontologies, the tags, what the reasoner concludes from
  * them, and their hosts.
  *
  * <ol>

@@ -15,21 +15,22 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
- * Finds the reports that add nothing to the record of callers. Beyond the first values of a query, the registry keeps only one row
- * for each selection and one for each of the ontologies' terms, and sending a report costs more than running the query. Thread-safe.
+ * Finds the reports that would add nothing to the record of callers, because sending a report costs more than running
+ * the query. The registry keeps separate rows only for the first values of a query. For later values, it keeps one row
+ * for each selection and one for each term of the ontologies. Thread-safe.
  */
 public final class RepeatedSelections {
 
-    /** As many as get rows of their own on a node. */
+    /** The number of values of one query for which a node keeps separate rows. */
     private static final int SEPARATE_VALUES = 100;
 
     /** Beyond this number of queries or keys, all are forgotten, which only causes more reports. */
     private static final int ENTRIES_MAX = 1_000;
 
-    /** A key is sent again after this time, which keeps its row in use. */
+    /** A key is reported again after this time, so that its row does not expire. */
     private static final Duration REPEAT_AFTER = Duration.ofSeconds(30);
 
-    /** Stands for a row that values share. */
+    /** Identifies a row of the record that several values share. */
     private sealed interface Key {}
 
     /** Holds hashes, because a selection may have thousands of providers. */
@@ -46,12 +47,15 @@ public final class RepeatedSelections {
         this(term -> false);
     }
 
-    /** @param isProtected tests whether a change of the ontologies could remove a term, so that the registry must hear of its use */
+    /** @param isProtected tests whether a change of the ontologies could remove a term, whose use must be reported */
     RepeatedSelections(Predicate<String> isProtected) {
         this.isProtected = isProtected;
     }
 
-    /** Returns whether other values have just reported the same selection and the same terms. If not, the caller must send this one. */
+    /**
+     * Returns whether the same selection and the same terms were recently reported for other values. If not, the caller
+     * must send this report.
+     */
     public synchronized boolean isRedundant(SparqlSelector selector, QueryReports.Selected selected, long nowNanos) {
         if (valuesByText.size() >= ENTRIES_MAX) {
             valuesByText.clear();
@@ -85,7 +89,7 @@ public final class RepeatedSelections {
         return false;
     }
 
-    /** Leaves out what a report does not have, such as the rows. */
+    /** Hashes only what a report contains, which excludes the query's rows. */
     private static int hashOf(List<SemanticMatch> matches) {
         int hash = 0;
         for (SemanticMatch match : matches) {

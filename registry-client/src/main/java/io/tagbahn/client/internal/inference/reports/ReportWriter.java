@@ -31,8 +31,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Turns the answers of one reasoning into reports. A report has a bound value only if it is an IRI that the registry already has.
- * Used by one thread at a time.
+ * Turns the answers of one reasoning into reports. A report has a bound value only if it is an IRI that the registry
+ * already has. Used by one thread at a time.
  */
 final class ReportWriter {
 
@@ -41,7 +41,7 @@ final class ReportWriter {
     /** Beyond this number of IRIs or queries, all are forgotten. */
     private static final int REMEMBERED_MAX = 10_000;
 
-    /** @param services some of those that get the calls */
+    /** @param services the services that get the calls, up to {@link SelectionReport#SERVICES_MAX} */
     record Content(SelectionReport report, List<ServiceName> services) {
         boolean selectsLike(Content other) {
             return report.tags().equals(other.report.tags()) && services.equals(other.services);
@@ -53,7 +53,10 @@ final class ReportWriter {
     // All questions share the filter until the reasoner runs again.
     private final JudgedCounts judged = new JudgedCounts();
 
-    /** A value keeps its row when the last tag that has it goes, because its caller is then unmet. */
+    /**
+     * Remembered so that a value keeps its row in the record after the last tag with that IRI has gone. The row then
+     * shows that its caller finds no provider.
+     */
     private final Set<String> reportedIris = new HashSet<>();
 
     private final Supplier<String> secret;
@@ -103,7 +106,7 @@ final class ReportWriter {
     }
 
     private boolean mayReport(String iri, List<Consulted> consulted) {
-        // The text of a report is cut down to names on arrival.
+        // The registry removes everything but names from the text of a report.
         if (!SparqlSelector.isName("<" + iri + ">")) {
             return false;
         }
@@ -136,8 +139,8 @@ final class ReportWriter {
             if (!shown.containsValue(SparqlSelector.HIDDEN)) {
                 return question(selector, values, values);
             }
-            // The next run of a job must replace this report. To test a guess, one needs the token and the query's
-            // text.
+            // The identity must be stable, so that a job's next run replaces this report. It includes a secret, so that
+            // the hidden values cannot be guessed without the token and the query's text.
             return question(selector, values, secret.get() + selector.fingerprint());
         }
         MatchQuery match = (MatchQuery) query;
@@ -173,7 +176,7 @@ final class ReportWriter {
 
     private List<String> terms(HostQuery query, Predicate<String> isShown) {
         if (!(ontologies instanceof OntologyMirror mirror)) {
-            return List.of(); // no upload reaches this reasoning
+            return List.of(); // uploads to the registry do not affect the application's own ontologies
         }
         Set<String> terms = new TreeSet<>(mirror.ruleTerms());
         if (query instanceof SparqlSelector selector) {

@@ -18,11 +18,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Keeps tags that have left the catalog in the index and the graph until their replacements have arrived. The tags of one
- * registration arrive in any order, so a graph could otherwise have neither the former description of a host nor its new one.
+ * Keeps tags that have left the catalog in the index and the graph until their replacements have arrived. The tags of
+ * one registration arrive in any order, so a graph could otherwise have neither the former description of a host nor
+ * its new one.
  *
- * <p>If the hosts of a description are known, their records name the replacements. Otherwise, the replacement is another version
- * of the same provider, or another statement with the same subject and predicate. Not thread-safe.
+ * <p>If the hosts of a description are known, their registrations name the replacements. Otherwise, the replacement is
+ * another version of the same provider, or another statement with the same subject and predicate. Not thread-safe.
  */
 final class HeldRemovals {
 
@@ -33,7 +34,7 @@ final class HeldRemovals {
         final long sinceNanos;
         final boolean isDescription;
 
-        /** Whether the records of the subject's hosts have been requested. */
+        /** Whether the registrations of the subject's hosts have been requested. */
         boolean hasAskedHosts;
 
         private final Key key;
@@ -49,7 +50,7 @@ final class HeldRemovals {
     /**
      * Identifies tags that come and go together.
      *
-     * @param family is equal for a replacement
+     * @param family what the tags have in common with their replacement
      * @param size the number of tags
      */
     private record Key(String id, String family, int size) {
@@ -109,7 +110,10 @@ final class HeldRemovals {
         return removals.values();
     }
 
-    /** Returns whether a whole replacement has arrived at about the time of a removal, and no other is still arriving. */
+    /**
+     * Returns whether a complete replacement has arrived at about the time of a removal, and no other replacement is
+     * still arriving.
+     */
     boolean isReplaced(Removal removal) {
         return !isArriving(removal)
                 && arrivalsFor(removal)

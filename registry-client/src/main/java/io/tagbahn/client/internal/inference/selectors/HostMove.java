@@ -24,21 +24,26 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A host whose tags are changing. The catalog, the watches and the reasoner each learn of that at their own time, so the host
- * claims the tags of all versions of its record since the one that the state has. Not thread-safe.
+ * A host whose tags are changing. The catalog, the watches and the reasoner each learn of the change at a different
+ * time. Meanwhile, the host counts under the tags of every version of its registration since the one in the published
+ * {@link ProviderState}. Not thread-safe.
  */
 final class HostMove {
 
-    /** How long a move may go without progress, as it does if the record cannot be read or its tags never arrive. */
+    /** How long a move may make no progress, as when the registration cannot be read or its tags never arrive. */
     static final Duration STALLED_MAX = Duration.ofSeconds(5);
 
-    /** Reached only if the reasoner is far behind. The oldest versions stay, because it reads those next. */
+    /** Reached only if the reasoner is far behind. The oldest versions are kept, because it reads those next. */
     private static final int VERSIONS_MAX = 64;
 
-    /** @param indexed those of the tags that an index must hold to have this version */
+    /**
+     * One version of the host's registration.
+     *
+     * @param indexed the tags that an index must hold to have this version
+     */
     record Version(Set<String> tags, List<String> indexed, Set<String> subjects) {
 
-        /** Leaves out the statements that can change no selection, because a host may replace those all the time. */
+        /** Leaves out the statements that cannot affect a selection, because a host may replace those very often. */
         static Version of(ListedInstance host, ReasonerRuns runs) {
             Set<String> entries =
                     new HashSet<>(Set.of(host.instance().serviceName().value()));
@@ -95,7 +100,10 @@ final class HostMove {
         changedNanos = nowNanos;
     }
 
-    /** A departure is final. If a host registers at the same address, it must not inherit the former tags. */
+    /**
+     * Applies what the registry has reported about the host. Reports after a departure are ignored, because a new host
+     * at the same address must not inherit the former tags.
+     */
     void apply(MissingHosts.Report report, ReasonerRuns runs) {
         if (departure.isEmpty() && report.asked().contains(instance.id())) {
             finding = report.about(instance.id(), changedNanos);
@@ -144,7 +152,7 @@ final class HostMove {
         return Optional.empty();
     }
 
-    /** Returns whether the host could be left without a whole description if the reasoner lost these facts now. */
+    /** Returns whether the host could be left without a complete description if these facts were removed now. */
     boolean needs(Set<String> facts) {
         if (departure.isPresent()) {
             return !departure.get().hasReceivedAll();
@@ -152,15 +160,15 @@ final class HostMove {
         return arrived.isEmpty() || !Collections.disjoint(arrived.get().tags(), facts);
     }
 
-    /** Returns whether all tags of the present record have arrived. */
+    /** Returns whether all tags of the current registration have arrived. */
     boolean hasArrived() {
         return finding == Finding.AVAILABLE && arrived.equals(Optional.of(versions.get(versions.size() - 1)));
     }
 
     /**
-     * Gives up the tags from before the newest version that the state has.
+     * Drops the tags of the versions before the newest one that the published state has.
      *
-     * @return whether the state has the present record
+     * @return whether the state has the current registration
      */
     boolean advance(TagIndex ofState, Predicate<String> mayLeave) {
         Optional<Version> reached = newestIn(ofState).filter(version -> finding == Finding.AVAILABLE);
@@ -193,7 +201,7 @@ final class HostMove {
         return tagsOf(versions);
     }
 
-    /** Returns the tags of the newest record that has been read, or else those that the host has left. */
+    /** Returns the tags of the newest registration that has been read, or else the tags that the host has left. */
     Set<String> lastTags() {
         return Set.copyOf(
                 versions.isEmpty()
@@ -225,7 +233,7 @@ final class HostMove {
         return changedNanos;
     }
 
-    /** Returns since when the state has lacked a change of the host. */
+    /** Returns the time of the host's oldest change that the published state lacks. */
     long sinceNanos() {
         return sinceNanos;
     }

@@ -33,9 +33,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Makes each host of one namespace move from its former provider to its new one in one step. It decides how long the graph
- * keeps a removed description, and how long a host stays under a tag that it has left. Both also stay while the registry may
- * merely have lost them. Confined to the copy's thread.
+ * Moves each host of one namespace from its former provider to its new one in a single step. It decides how long the
+ * graph keeps a removed description, and how long a host stays under a tag that it has left. Both are also kept while
+ * the registry may merely have lost them, as after a restart. Confined to the copy's thread.
  */
 public final class ProviderChanges {
 
@@ -57,7 +57,7 @@ public final class ProviderChanges {
     /** Since when the graph has kept facts that the registry may have lost, and whose hosts are unknown. */
     private OptionalLong retainsFactsSinceNanos = OptionalLong.empty();
 
-    /** @param listener called on any thread if there is something to settle */
+    /** @param listener called on any thread if a move or a removal may be able to proceed */
     ProviderChanges(NamespaceTags tags, HostWatches hostWatches, ReadBarrier barrier, Runnable listener) {
         this.tags = tags;
         this.nanos = tags.client().nanos();
@@ -121,7 +121,7 @@ public final class ProviderChanges {
         return watches;
     }
 
-    /** Notes a change of the catalog, and returns the removed entries that need not be held. */
+    /** Records a change of the catalog, and returns the removed entries that can be applied at once. */
     public List<String> withhold(List<String> added, List<String> removed) {
         removals.forgetOldArrivals();
         added.forEach(removals::added);
@@ -140,7 +140,7 @@ public final class ProviderChanges {
         return passed;
     }
 
-    /** Passes on the removals that no host needs any longer, and reports the hosts that have gone. */
+    /** Applies the removals that no host needs to delay any longer, and reports the hosts that have gone. */
     void releaseRemovals(TagIndex latest, Consumer<HostMove> onDeparture) {
         long nowNanos = nanos.getAsLong();
         Optional<RegistryException> failure = tags.entries().failure();
@@ -154,7 +154,7 @@ public final class ProviderChanges {
             if (failure.isPresent()
                     || tags.entries().behindSinceNanos().isPresent()
                     || (move.hasArrived() && !awaited.contains(move))) {
-                move.noteProgress(nowNanos); // the copy is behind, and not the host
+                move.noteProgress(nowNanos); // the delay is the copy's, so the move has not stalled
             }
             if (move.departure().isEmpty() && hasGone(move, nowNanos)) {
                 move.depart(order, move.claimedTags().allMatch(tag -> hasReplica(move.instance(), tag)));
@@ -178,7 +178,10 @@ public final class ProviderChanges {
                 .anyMatch(other -> !moves.containsKey(other.id()) && DeployOrder.isReplica(other, host));
     }
 
-    /** A watch may first list the hosts after the removal. A single fact that has its replacement concerns no host. */
+    /**
+     * Asks for the registrations of a removal's hosts, once a watch lists them, which may be after the removal. This is
+     * not needed for a single fact whose replacement has arrived.
+     */
     private void askHosts(HeldRemovals.Removal removal) {
         if (!removal.hasAskedHosts
                 && watches.listedFor(removal.subject).findAny().isPresent()
@@ -190,7 +193,10 @@ public final class ProviderChanges {
         }
     }
 
-    /** Beyond the limit of candidates, nothing else would follow a host to its new description. */
+    /**
+     * Watches the descriptions of a host's new version. If a query has more candidates than are watched, nothing else
+     * would follow the host there.
+     */
     private void watchDescriptions(HostMove.Version version, TagIndex latest) {
         version.subjects().stream()
                 .filter(subject -> OwnedIri.parse(subject).isPresent())
@@ -231,14 +237,14 @@ public final class ProviderChanges {
                         .reduce(tags.entries().degradedReason(), DegradedReason::worst));
     }
 
-    /** Has the rule of the {@link DiscoveryCache}. */
+    /** Returns whether the registry may merely have lost something, by the same rule as {@link DiscoveryCache}. */
     private boolean mayBeLost(long sinceNanos, DegradedReason reason) {
         Duration refillTime = tags.client().config().kept().refillTime();
         return isInGracePeriod
                 || (reason == DegradedReason.INCOMPLETE && nanos.getAsLong() - sinceNanos < refillTime.toNanos());
     }
 
-    /** Moves the hosts whose new tags the state has, and reads the records of the others. */
+    /** Completes the moves whose new tags the published state has, and reads the other hosts' registrations. */
     void moveHosts(TagIndex ofState, TagIndex latest) {
         moves.values()
                 .removeIf(move -> move.advance(ofState, tag -> mayLeave(move, tag, ofState, latest))
@@ -253,9 +259,9 @@ public final class ProviderChanges {
     }
 
     /**
-     * Returns the hosts that have gone, and whose successors the state has. They are no rivals any longer.
+     * Returns the hosts that have gone, and whose successors the published state has. They no longer count in disputes.
      *
-     * @param lag has the changes that the state lacks
+     * @param lag the changes that the state lacks
      */
     Set<InstanceId> leaving(Lag lag) {
         order.advance(lag);
@@ -268,7 +274,7 @@ public final class ProviderChanges {
     /**
      * Drops the hosts that have gone, once their successors are in the answers.
      *
-     * @param lag receives the reasons that this class knows
+     * @param lag receives this class's reasons why the answers may be stale
      * @param areQueriesBehind whether a followed selector has yet to read the state's graph
      */
     void dropDeparted(Lag lag, boolean areQueriesBehind) {
@@ -282,7 +288,10 @@ public final class ProviderChanges {
         retainsFactsSinceNanos.ifPresent(lag::isStaleSince);
     }
 
-    /** The last host stays until its description has left the graph. A query for the lowest fee would otherwise find it empty. */
+    /**
+     * Returns whether a host may leave a tag. A description's last host stays until the description has left the graph.
+     * Otherwise a query for the lowest fee could select a provider without hosts.
+     */
     private boolean mayLeave(HostMove move, String tag, TagIndex ofState, TagIndex latest) {
         return !watches.isWatched(tag)
                 || !ofState.holds(tag)
