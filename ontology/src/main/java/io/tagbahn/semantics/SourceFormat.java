@@ -91,9 +91,7 @@ public enum SourceFormat {
         return mediaType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
     }
 
-    /** @hidden */
-    @Internal
-    public static boolean isYaml(String mediaType) {
+    static boolean isYaml(String mediaType) {
         return bare(mediaType).matches("(application|text)/(x-)?yaml");
     }
 

@@ -24,9 +24,7 @@ public final class StorableOntology {
         this.source = source;
     }
 
-    /** @hidden */
-    @Internal
-    public SourceNotes source() {
+    SourceNotes source() {
         return source;
     }
 

@@ -28,6 +28,8 @@ import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.description.JudgedDescriptions;
 import io.tagbahn.semantics.internal.description.OwnedIri;
+import io.tagbahn.semantics.internal.local.JudgedCounts;
+import io.tagbahn.semantics.internal.local.PersistentMap;
 import io.tagbahn.semantics.internal.selection.SelectionReport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -168,7 +170,7 @@ final class SelectionReportsTest {
                         question,
                         selected,
                         List.of(NS + "via", NS + "in", NS + "EU"),
-                        JudgedDescriptions.of(List.of())),
+                        new JudgedCounts().update(List.of(PersistentMap.empty()))),
                 Duration.ZERO);
 
         assertThat(doubts(bank)).contains("checkout may lose its last host");
@@ -475,7 +477,8 @@ final class SelectionReportsTest {
                 .map(OwnedIri::description)
                 .distinct()
                 .toList();
-        report(new SelectionReport(question, selected, List.of(), JudgedDescriptions.of(descriptions)), idle);
+        JudgedDescriptions filter = new JudgedCounts().update(List.of(PersistentMap.setOf(descriptions)));
+        report(new SelectionReport(question, selected, List.of(), filter), idle);
     }
 
     private void report(SelectionReport report, Duration idle) {

@@ -28,11 +28,7 @@ public final class AxiomReader {
         this.ontology = ontology;
         this.scope = scope;
         this.blankPrefix = blankPrefix;
-    }
-
-    public AxiomReader read() {
         ontology.stated().axioms().forEach(this::accept);
-        return this;
     }
 
     public List<Axiom> axioms() {

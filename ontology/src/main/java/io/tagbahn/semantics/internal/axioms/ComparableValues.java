@@ -45,7 +45,7 @@ public final class ComparableValues {
     private ComparableValues() {}
 
     /** Returns a literal, or throws {@link ExprEvalException} if ARQ cannot sort it safely. */
-    public static Node check(Node literal) {
+    static Node check(Node literal) {
         checkDatatype(literal);
         if (literal.getLiteral().isWellFormed() && DURATIONS.contains(literal.getLiteralDatatype())) {
             check(NodeValue.makeNode(literal));

@@ -52,7 +52,7 @@ public record MergedOntologies(
             if (!seen.add(ontology.iri())) {
                 throw new IllegalArgumentException("two documents have the IRI " + ontology.iri());
             }
-            AxiomReader reader = new AxiomReader(ontology, scope, "d" + i).read();
+            AxiomReader reader = new AxiomReader(ontology, scope, "d" + i);
             axioms.addAll(reader.axioms());
             Set<String> subjects = ontology.stated().subjects();
             warnings.put(

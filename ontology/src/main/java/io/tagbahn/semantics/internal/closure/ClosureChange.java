@@ -15,20 +15,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * The effect on registered tags of replacing one closure with another.
- *
- * @param tagsGaining number of tags that would match additional query terms
- * @param tagsLosing number of tags that would stop matching some query terms; a tag can count in both
- * @param examples a few human-readable examples
- */
-public record ClosureChange(int tagsGaining, int tagsLosing, List<String> examples) {
+/** Computes the effect on registered tags of replacing one closure with another. */
+public final class ClosureChange {
 
-    public ClosureChange {
-        examples = List.copyOf(examples);
-    }
+    private ClosureChange() {}
 
-    public static ClosureChange between(TermClosure before, TermClosure after, Collection<? extends Tag> tags) {
+    public static OntologyEffect between(TermClosure before, TermClosure after, Collection<? extends Tag> tags) {
         Map<Iri, Difference> terms = new HashMap<>();
         Map<Iri, Difference> predicates = new HashMap<>();
         int gaining = 0;
@@ -58,12 +50,7 @@ public record ClosureChange(int tagsGaining, int tagsLosing, List<String> exampl
                 examples.add(example(tag, differences));
             }
         }
-        return new ClosureChange(gaining, losing, examples);
-    }
-
-    /** Converts this to the API's result type. */
-    public OntologyEffect effect() {
-        return new OntologyEffect(tagsGaining, tagsLosing, examples);
+        return new OntologyEffect(gaining, losing, examples);
     }
 
     private static String example(Tag tag, List<Difference> differences) {

@@ -83,11 +83,6 @@ public final class ConceptHistory {
 
     // ------------------------------------------------------------ changes
 
-    /** Like {@link #record(TermClosure, TermClosure, long, Supplier)}, if it is unknown what is in use. */
-    public boolean record(TermClosure before, TermClosure after, long version) {
-        return record(before, after, version, () -> TermsInUse.UNKNOWN);
-    }
-
     /**
      * Notes what a change takes away. Call it before the new closure is used.
      *

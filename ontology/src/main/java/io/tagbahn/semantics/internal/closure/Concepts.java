@@ -170,11 +170,6 @@ public final class Concepts {
         return "'" + name + "' is ambiguous; use one of " + shown + (more > 0 ? " and " + more + " more" : "");
     }
 
-    /** Returns the error for a name that no concept has, with field {@code pattern}. */
-    public InvalidArgument unknown(String name) {
-        return UnknownName.explain(unknownBriefly(name));
-    }
-
     private InvalidArgument unknownBriefly(String name) {
         return UnknownName.error("concept", name, () -> closest(name));
     }

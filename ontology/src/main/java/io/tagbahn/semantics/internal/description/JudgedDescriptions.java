@@ -2,8 +2,6 @@
 package io.tagbahn.semantics.internal.description;
 
 import io.tagbahn.model.InvalidArgument;
-import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -27,13 +25,6 @@ public record JudgedDescriptions(List<Long> words) {
             throw new InvalidArgument("judged", "must have at most " + WORDS_MAX + " words, got " + words.size());
         }
         words = List.copyOf(words);
-    }
-
-    /** @param descriptions the generated IRIs of their providers */
-    public static JudgedDescriptions of(Collection<String> descriptions) {
-        long[] words = new long[wordsFor(descriptions.size())];
-        descriptions.forEach(each -> bits(each, words.length).forEach(bit -> words[bit / Long.SIZE] |= 1L << bit));
-        return new JudgedDescriptions(Arrays.stream(words).boxed().toList());
     }
 
     /** Returns the size of the filter for this many descriptions, in 64-bit words. */

@@ -25,10 +25,6 @@ public record MatchResult(
         serviceNames = Set.copyOf(serviceNames);
     }
 
-    public MatchResult(List<Match> matches, List<String> diagnostics, List<String> nearMisses) {
-        this(matches, diagnostics, nearMisses, Set.of());
-    }
-
     /** Returns whether an instance that a lookup of the match's tag found belongs to the result. */
     public boolean admits(Match match, Instance instance) {
         return !serviceNames.contains(match.tag())

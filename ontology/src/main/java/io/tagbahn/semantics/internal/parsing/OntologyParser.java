@@ -12,8 +12,6 @@ import io.tagbahn.semantics.internal.limits.MemoryBudget;
 import io.tagbahn.semantics.internal.limits.ParserStack;
 import io.tagbahn.semantics.internal.syntax.BadDocument;
 import io.tagbahn.semantics.internal.syntax.ParseMeter;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
 
 /**
@@ -55,7 +53,7 @@ public final class OntologyParser {
     /** @param warnings those about the file that the document was compiled from */
     public Ontology parse(Iri iri, RdfFormat format, byte[] document, List<String> warnings, ParseMeter meter) {
         if (document.length > limits.bytesMax()) {
-            throw tooLarge();
+            throw new InvalidArgument("document", "larger than " + limits.bytesMax() + " bytes");
         }
         Jena.start();
         try {
@@ -68,23 +66,5 @@ public final class OntologyParser {
         } catch (LinkageError e) {
             throw Jena.unusable(e);
         }
-    }
-
-    /**
-     * Parses a document from a stream, stopping at the size limit. The stream is not closed.
-     *
-     * @throws InvalidArgument as {@link #parse(Iri, RdfFormat, byte[])} does
-     * @throws IOException if the stream fails
-     */
-    public Ontology parse(Iri iri, RdfFormat format, InputStream document) throws IOException {
-        byte[] bytes = document.readNBytes(limits.bytesMax());
-        if (bytes.length == limits.bytesMax() && document.read() >= 0) {
-            throw tooLarge();
-        }
-        return parse(iri, format, bytes);
-    }
-
-    private InvalidArgument tooLarge() {
-        return new InvalidArgument("document", "larger than " + limits.bytesMax() + " bytes");
     }
 }

@@ -118,7 +118,7 @@ final class ReasonerInput {
 
     /** Returns the test for the triples of an ontology that a reasoner may read. */
     static Predicate<Triple> filter(Ontology ontology, OntologyScope scope) {
-        AxiomReader reader = new AxiomReader(ontology, scope, "").read();
+        AxiomReader reader = new AxiomReader(ontology, scope, "");
         Set<String> doubtful = reader.omitted().stream().map(Axiom::subject).collect(Collectors.toSet());
         Predicate<String> inScope = subject -> scope == OntologyScope.EVERYTHING || reader.isOwn(subject);
         // Keys are costly, and most subjects need none.

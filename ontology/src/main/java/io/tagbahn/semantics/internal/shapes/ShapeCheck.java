@@ -196,11 +196,6 @@ public final class ShapeCheck {
         return closure.version();
     }
 
-    /** Returns whether every description conforms. */
-    public boolean isEmpty() {
-        return shapesByTarget.isEmpty();
-    }
-
     /** Returns warnings about the parts of the shapes that do not run. */
     public List<String> warnings() {
         return warnings;
@@ -256,7 +251,7 @@ public final class ShapeCheck {
      * @param ownPrefixes those of the description's document, which messages prefer to those of the ontologies
      */
     public Verdict judge(Collection<Tag> tags, Map<String, String> ownPrefixes) {
-        Map<String, List<Statement>> descriptions = isEmpty() ? Map.of() : descriptionsAmong(tags);
+        Map<String, List<Statement>> descriptions = shapesByTarget.isEmpty() ? Map.of() : descriptionsAmong(tags);
         Run run = new Run(descriptions, ownPrefixes);
         // Jena's paths and Java's regular expressions are recursive. The verdict must not depend on the size of the
         // caller's stack.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Match;
+import io.tagbahn.model.OntologyEffect;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.MatchQuery;
@@ -25,7 +26,7 @@ class ClosureChangeTest {
         TermClosure before =
                 TermClosure.of(List.of(TestOntologies.turtle(":A rdfs:subClassOf :B . :p owl:inverseOf :q .")));
         TermClosure after = TermClosure.of(List.of(TestOntologies.turtle(":A rdfs:subClassOf :C . :i a :C .")));
-        ClosureChange change = ClosureChange.between(
+        OntologyEffect change = ClosureChange.between(
                 before,
                 after,
                 List.of(

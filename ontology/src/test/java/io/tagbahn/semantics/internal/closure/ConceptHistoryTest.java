@@ -76,7 +76,8 @@ final class ConceptHistoryTest {
             TermClosure before = randomTaxonomy(random);
             TermClosure after = randomTaxonomy(random);
             ConceptHistory recorded = new ConceptHistory();
-            assertThat(recorded.record(before, after, 10)).isTrue();
+            assertThat(recorded.record(before, after, 10, () -> TermsInUse.UNKNOWN))
+                    .isTrue();
             ConceptHistory copy = new ConceptHistory();
             copy.merge(recorded.toBytes(Integer.MAX_VALUE));
             for (Iri concept : concepts) {
@@ -97,8 +98,8 @@ final class ConceptHistoryTest {
         TermClosure first = closure(HEAD + "  a:\n  b: {is-a: a}\n  c: {is-a: a, services: x}");
         TermClosure second = closure(HEAD + "  a:\n  b:\n  c: {is-a: a, services: x}");
         TermClosure third = closure(HEAD + "  b:\n  c: {services: x}");
-        history.record(first, second, 1);
-        history.record(second, third, 2);
+        history.record(first, second, 1, () -> TermsInUse.UNKNOWN);
+        history.record(second, third, 2, () -> TermsInUse.UNKNOWN);
 
         for (String text : List.of("a", "A", "shop:a", NS + "a", "<" + NS + "a>")) {
             ConceptHistory.LastMeaning last = history.lastMeaning(text, third).orElseThrow();
@@ -147,12 +148,12 @@ final class ConceptHistoryTest {
     @Test
     void historyGrowsWhileItIsUnknownWhatIsInUse() throws IOException {
         TermClosure none = TermClosure.empty();
-        history.record(closure(HEAD + "  small:"), none, 1);
+        history.record(closure(HEAD + "  small:"), none, 1, () -> TermsInUse.UNKNOWN);
 
-        assertThat(history.record(chain(), none, 2)).isFalse();
+        assertThat(history.record(chain(), none, 2, () -> TermsInUse.UNKNOWN)).isFalse();
         assertThat(history.lastMeaning("small", none)).isPresent();
 
-        history.record(chain(), none, 3);
+        history.record(chain(), none, 3, () -> TermsInUse.UNKNOWN);
         assertThat(Gzip.decompress(
                         history.toBytes(Integer.MAX_VALUE), ConceptHistory.CHARS_IN_USE_MAX, MemoryBudget.UNLIMITED))
                 .isPresent();
@@ -166,7 +167,11 @@ final class ConceptHistoryTest {
 
     @Test
     void damagedHistoryIsRejectedOrUsable() throws IOException {
-        history.record(closure("concept-tags: true\n" + HEAD + "  a:\n  b: {is-a: a}"), TermClosure.empty(), 1);
+        history.record(
+                closure("concept-tags: true\n" + HEAD + "  a:\n  b: {is-a: a}"),
+                TermClosure.empty(),
+                1,
+                () -> TermsInUse.UNKNOWN);
         byte[] text = Gzip.decompress(history.toBytes(Integer.MAX_VALUE), 10_000, MemoryBudget.UNLIMITED)
                 .orElseThrow();
         Random random = new Random(SEED);

@@ -4,6 +4,7 @@ package io.tagbahn.semantics.internal.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.semantics.internal.description.JudgedDescriptions;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -75,8 +76,15 @@ class PersistentMapTest {
             assertThat(counts.update(
                             namespaces.stream().map(PersistentMap::setOf).toList()))
                     .as("seed %d", SEED)
-                    .isEqualTo(JudgedDescriptions.of(
-                            namespaces.stream().flatMap(List::stream).toList()));
+                    .isEqualTo(
+                            filterOf(namespaces.stream().flatMap(List::stream).toList()));
         }
+    }
+
+    private static JudgedDescriptions filterOf(List<String> descriptions) {
+        long[] words = new long[JudgedDescriptions.wordsFor(descriptions.size())];
+        descriptions.forEach(each ->
+                JudgedDescriptions.bits(each, words.length).forEach(bit -> words[bit / Long.SIZE] |= 1L << bit));
+        return new JudgedDescriptions(Arrays.stream(words).boxed().toList());
     }
 }

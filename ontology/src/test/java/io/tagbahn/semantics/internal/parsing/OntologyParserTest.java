@@ -13,7 +13,6 @@ import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.internal.reasoning.TestOntologies;
 import io.tagbahn.semantics.internal.syntax.XmlPrecheck;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -343,21 +342,17 @@ class OntologyParserTest {
     }
 
     @Test
-    void sizeAndTriplesAreBounded() throws IOException {
+    void sizeAndTriplesAreBounded() {
         OntologyParser parser = new OntologyParser(new OntologyLimits(200, 2, 10));
         byte[] two = utf8("<urn:s> <urn:p> 1, 2 .");
-        assertThat(parser.parse(BASE, RdfFormat.TURTLE, new ByteArrayInputStream(two))
-                        .triples())
-                .isEqualTo(2);
+        assertThat(parser.parse(BASE, RdfFormat.TURTLE, two).triples()).isEqualTo(2);
         assertThatThrownBy(() -> parser.parse(BASE, RdfFormat.TURTLE, utf8("<urn:s> <urn:p> 1, 2, 3 .")))
                 .isInstanceOf(InvalidArgument.class)
                 .hasMessageContaining("more than 2 triples");
         byte[] large = utf8("#".repeat(201));
         assertThatThrownBy(() -> parser.parse(BASE, RdfFormat.TURTLE, large)).hasMessageContaining("200 bytes");
-        assertThatThrownBy(() -> parser.parse(BASE, RdfFormat.TURTLE, new ByteArrayInputStream(large)))
-                .hasMessageContaining("200 bytes");
-        assertThat(parser.parse(BASE, RdfFormat.TURTLE, new ByteArrayInputStream(utf8("#".repeat(200))))
-                        .triples())
+
+        assertThat(parser.parse(BASE, RdfFormat.TURTLE, utf8("#".repeat(200))).triples())
                 .isZero();
     }
 

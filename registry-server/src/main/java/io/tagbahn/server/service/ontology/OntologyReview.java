@@ -121,8 +121,7 @@ final class OntologyReview {
         // Each tag takes time in proportion to the number of terms above it.
         if (withEffect) {
             guard.checkDeadline(deadlineNanos);
-            OntologyEffect part =
-                    ClosureChange.between(draft.before(), after, tags).effect();
+            OntologyEffect part = ClosureChange.between(draft.before(), after, tags);
             effect = effect.plus(
                     isQuotable ? part : new OntologyEffect(part.tagsGaining(), part.tagsLosing(), List.of()));
         }

@@ -21,6 +21,7 @@ import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.semantics.internal.closure.ConceptHistory;
 import io.tagbahn.semantics.internal.closure.PatternTerms;
 import io.tagbahn.semantics.internal.closure.TermClosure;
+import io.tagbahn.semantics.internal.closure.TermsInUse;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.ConsulFilter;
@@ -132,7 +133,7 @@ final class FindableRecordsTest {
         axioms.removeIf(axiom -> axiom.contains(removed));
         TermClosure after = compile(axioms);
         ConceptHistory history = after.history().copy();
-        history.record(before, after, 1);
+        history.record(before, after, 1, () -> TermsInUse.UNKNOWN);
         return after.withHistory(history);
     }
 

@@ -14,8 +14,9 @@ import io.tagbahn.model.Selector;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.internal.description.JudgedDescriptions;
 import io.tagbahn.semantics.internal.description.ReportedPatterns;
+import io.tagbahn.semantics.internal.local.JudgedCounts;
+import io.tagbahn.semantics.internal.local.PersistentMap;
 import io.tagbahn.semantics.internal.selection.SelectionReport;
 import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.CallerLogPage;
@@ -62,7 +63,7 @@ final class WireCallerLogTest {
                 new SelectionReport.Question(1, 2, "fast", "", Optional.of(MatchQuery.parse("fast"))),
                 List.of("urn:acme"),
                 List.of("urn:days"),
-                JudgedDescriptions.of(List.of("urn:acme")),
+                new JudgedCounts().update(List.of(PersistentMap.setOf(List.of("urn:acme")))),
                 new ReportedPatterns(List.of(List.of("?provider <urn:days> $1")), true));
         List<RecordedLookup> rows = Stream.<RecordedQuery>of(
                         new RecordedQuery.Inferred(report, 9),

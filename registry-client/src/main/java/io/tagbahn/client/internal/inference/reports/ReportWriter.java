@@ -38,7 +38,7 @@ final class ReportWriter {
 
     private static final Pattern SPACE = Pattern.compile("[\\s\\p{Cc}]+");
 
-    /** Beyond this number of IRIs or queries, all are forgotten. */
+    /** Beyond this number of IRIs, all are forgotten. */
     private static final int REMEMBERED_MAX = 10_000;
 
     /** @param services the services that get the calls, up to {@link SelectionReport#SERVICES_MAX} */
@@ -112,16 +112,12 @@ final class ReportWriter {
         }
         if (!reportedIris.contains(iri)
                 && (ontologies.registryMentions(iri) || consulted.stream().anyMatch(found -> found.hasTerm(iri)))) {
-            remember(reportedIris, iri);
+            if (reportedIris.size() >= REMEMBERED_MAX) {
+                reportedIris.clear();
+            }
+            reportedIris.add(iri);
         }
         return reportedIris.contains(iri);
-    }
-
-    private static void remember(Set<String> remembered, String entry) {
-        if (remembered.size() >= REMEMBERED_MAX) {
-            remembered.clear();
-        }
-        remembered.add(entry);
     }
 
     /** Returns the report that outdates the earlier reports of all values of a selector. */
