@@ -14,10 +14,9 @@ import io.tagbahn.semantics.internal.description.DescriptionText;
 import io.tagbahn.semantics.internal.description.SourceStatements;
 import io.tagbahn.semantics.internal.limits.Jena;
 import io.tagbahn.semantics.internal.limits.MemoryBudget;
+import io.tagbahn.semantics.internal.parsing.SavedBytes;
 import io.tagbahn.semantics.internal.parsing.VocabularyLint;
 import io.tagbahn.semantics.internal.shapes.ShapeCheck;
-import io.tagbahn.text.BadTextFile;
-import io.tagbahn.text.TextFile;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -106,7 +105,7 @@ public final class Description {
      * @throws IllegalStateException if Jena is not on the class path
      */
     public static Description read(Path file) {
-        return read(file.toString(), bytes(file));
+        return read(file.toString(), SavedBytes.read(file, BYTES_MAX));
     }
 
     /**
@@ -115,7 +114,7 @@ public final class Description {
      * @param provider an absolute or relative IRI, or a name with one of the document's prefixes
      */
     public static Description read(Path file, String provider) {
-        return read(file.toString(), bytes(file), provider);
+        return read(file.toString(), SavedBytes.read(file, BYTES_MAX), provider);
     }
 
     /**
@@ -160,14 +159,6 @@ public final class Description {
                     .logWarnings("model");
         } catch (InvalidArgument e) {
             throw e.at("model");
-        }
-    }
-
-    private static byte[] bytes(Path file) {
-        try {
-            return TextFile.readBytes(file, BYTES_MAX);
-        } catch (BadTextFile e) {
-            throw new InvalidArgument(file.toString(), e.reason());
         }
     }
 

@@ -20,7 +20,6 @@ import io.tagbahn.semantics.internal.syntax.BadDocument;
 import io.tagbahn.semantics.internal.syntax.ParseMeter;
 import io.tagbahn.semantics.internal.syntax.Warnings;
 import io.tagbahn.text.BadTextFile;
-import io.tagbahn.text.TextFile;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -144,12 +143,7 @@ public final class OntologyReader {
         if (forced.isEmpty() && TaxonomyLength.isExceeded(file)) {
             throw new InvalidArgument(file.toString(), TaxonomyLength.TOO_LONG);
         }
-        byte[] bytes;
-        try {
-            bytes = TextFile.readBytes(file, limits.bytesMax());
-        } catch (BadTextFile e) {
-            throw new InvalidArgument(file.toString(), e.reason());
-        }
+        byte[] bytes = SavedBytes.read(file, limits.bytesMax());
         OntologyReader reader = new OntologyReader(
                 limits,
                 iri,

@@ -9,11 +9,13 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.Term;
 import io.tagbahn.semantics.internal.axioms.TagTriples;
 import io.tagbahn.semantics.internal.limits.Jena;
+import io.tagbahn.semantics.internal.parsing.SavedBytes;
 import io.tagbahn.semantics.internal.query.BoundValues;
 import io.tagbahn.semantics.internal.query.ProviderQuery;
 import io.tagbahn.semantics.internal.query.RequiredPatterns;
 import io.tagbahn.semantics.internal.rules.PredicateSet;
 import io.tagbahn.semantics.internal.sparql.CheckedQuery;
+import io.tagbahn.semantics.internal.syntax.Warnings;
 import io.tagbahn.semantics.internal.view.CanonicalTerms;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.Sha256;
@@ -124,11 +126,7 @@ public final class SparqlSelector implements HostQuery {
      * @throws IllegalStateException if Jena is not on the class path
      */
     public static SparqlSelector read(Path file) {
-        try {
-            return parse(file.toString(), TextFile.readBytes(file, BYTES_MAX));
-        } catch (BadTextFile e) {
-            throw new InvalidArgument(file.toString(), e.reason());
-        }
+        return parse(file.toString(), SavedBytes.read(file, BYTES_MAX));
     }
 
     /** Like {@link #read}, for the text of a query. The field of an error is {@code query}. */
@@ -374,9 +372,7 @@ public final class SparqlSelector implements HostQuery {
             return source.substring(Math.max(source.lastIndexOf('/'), source.lastIndexOf('\\')) + 1);
         }
         String line = PROLOGUE.matcher(text).replaceFirst("").strip().replaceAll("\\s+", " ");
-        return line.codePointCount(0, line.length()) <= NAME_CHARS_MAX
-                ? line
-                : line.substring(0, line.offsetByCodePoints(0, NAME_CHARS_MAX)) + "...";
+        return Warnings.abbreviated(line, NAME_CHARS_MAX);
     }
 
     /**

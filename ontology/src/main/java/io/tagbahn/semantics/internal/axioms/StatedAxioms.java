@@ -3,7 +3,6 @@ package io.tagbahn.semantics.internal.axioms;
 
 import io.tagbahn.semantics.internal.syntax.ParseMeter;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
@@ -15,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
+import org.apache.jena.graph.Triple;
 import org.apache.jena.vocabulary.OWL;
 import org.apache.jena.vocabulary.RDF;
 import org.apache.jena.vocabulary.RDFS;
@@ -137,9 +137,9 @@ public record StatedAxioms(
     }
 
     private static List<Node> objects(Graph graph, Node subject, Node predicate) {
-        List<Node> objects = new ArrayList<>();
-        graph.find(subject, predicate, Node.ANY).forEach(triple -> objects.add(triple.getObject()));
-        return objects;
+        return graph.find(subject, predicate, Node.ANY)
+                .mapWith(Triple::getObject)
+                .toList();
     }
 
     /** Returns the pairs of IRIs that a predicate connects. */

@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -51,11 +50,7 @@ public final class Hierarchy {
         this.broader = broader;
         this.types = types;
         this.classOf = StronglyConnectedComponents.of(broader);
-        int highest = -1;
-        for (int c : classOf) {
-            highest = Math.max(highest, c);
-        }
-        this.classes = highest + 1;
+        this.classes = Arrays.stream(classOf).max().orElse(-1) + 1;
         this.broaderClasses = condense(broader, false);
         this.narrowerClasses = condense(broader, true);
         this.instanceClasses = condense(types, true);
@@ -283,8 +278,7 @@ public final class Hierarchy {
             for (PathNode current = this; current.before != null; current = current.before) {
                 reversed.add(current.axiom);
             }
-            Collections.reverse(reversed);
-            return reversed;
+            return reversed.reversed();
         }
 
         @Override

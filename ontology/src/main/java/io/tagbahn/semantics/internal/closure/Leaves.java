@@ -58,25 +58,14 @@ public final class Leaves {
         replacements.forEach((leaf, replacement) -> {
             linksOf(leaf).forEach(link -> changes.merge(link.parent(), -1, Integer::sum));
             replacement.forEach(link -> changes.merge(link.parent(), 1, Integer::sum));
-            if (replacement.isEmpty()) {
-                newLinks.remove(leaf);
-            } else {
-                newLinks.put(
-                        leaf,
-                        replacement.stream()
-                                .sorted(Comparator.comparing(Link::axiom))
-                                .toList());
-            }
+            List<Link> sorted = replacement.stream()
+                    .sorted(Comparator.comparing(Link::axiom))
+                    .toList();
+            newLinks.putOrRemove(leaf, sorted, List::isEmpty);
         });
         PersistentMap.Editor<String, Integer> newParents = parents.edit();
-        changes.forEach((parent, change) -> {
-            int count = parents.getOrDefault(parent, 0) + change;
-            if (count == 0) {
-                newParents.remove(parent);
-            } else {
-                newParents.put(parent, count);
-            }
-        });
+        changes.forEach((parent, change) ->
+                newParents.putOrRemove(parent, parents.getOrDefault(parent, 0) + change, count -> count == 0));
         return new Leaves(newLinks.build(), newParents.build());
     }
 

@@ -45,13 +45,7 @@ public final class TagFacts {
     /** Returns facts in which each of these descriptions has exactly the given ones, which may be none. */
     public TagFacts with(Map<String, List<String>> replacements, List<String> newIncomplete) {
         PersistentMap.Editor<String, List<String>> next = byDescription.edit();
-        replacements.forEach((description, facts) -> {
-            if (facts.isEmpty()) {
-                next.remove(description);
-            } else {
-                next.put(description, List.copyOf(facts));
-            }
-        });
+        replacements.forEach((description, facts) -> next.putOrRemove(description, List.copyOf(facts), List::isEmpty));
         return new TagFacts(shared, next.build(), newIncomplete);
     }
 

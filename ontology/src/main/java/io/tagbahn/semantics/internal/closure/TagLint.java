@@ -14,19 +14,14 @@ import java.util.List;
 record TagLint(TermClosure closure) {
 
     List<String> unknownTerms(Tag tag) {
-        List<String> unknown = new ArrayList<>();
-        if (closure.hasOntologies() && tag instanceof Iri iri) {
-            addUnknown(iri, unknown);
-        } else if (closure.hasOntologies() && tag instanceof Statement statement) {
-            Facts.writtenTerms(statement).forEach(term -> addUnknown(term, unknown));
-        }
-        return unknown;
+        List<Iri> terms = tag instanceof Statement statement
+                ? Facts.writtenTerms(statement)
+                : tag instanceof Iri iri ? List.of(iri) : List.of();
+        return terms.stream().filter(this::isUnknown).map(Iri::ntriples).toList();
     }
 
-    private void addUnknown(Iri term, List<String> unknown) {
-        if (!closure.knows(term)) {
-            unknown.add(term.ntriples());
-        }
+    private boolean isUnknown(Iri term) {
+        return closure.hasOntologies() && !closure.knows(term);
     }
 
     List<TagWarning> warnings(Tag tag, boolean isDescribed) {
@@ -52,7 +47,7 @@ record TagLint(TermClosure closure) {
     }
 
     private void warnAbout(Tag tag, Iri term, List<TagWarning> found) {
-        if (closure.hasOntologies() && !closure.knows(term)) {
+        if (isUnknown(term)) {
             found.add(new TagWarning(tag.spelling(), closure.unknown(term)));
         }
         closure.concepts().deprecation(term).ifPresent(warning -> found.add(new TagWarning(tag.spelling(), warning)));

@@ -7,6 +7,7 @@ import io.tagbahn.model.Literal;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Term;
+import io.tagbahn.semantics.internal.syntax.Warnings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -176,9 +177,7 @@ public final class DescriptionEncoder {
 
     private static String shown(Term term) {
         String text = term instanceof Iri iri ? SourceTerms.shown(iri) : term.ntriples();
-        return text.codePointCount(0, text.length()) > TERM_CHARS_SHOWN_MAX
-                ? text.substring(0, text.offsetByCodePoints(0, TERM_CHARS_SHOWN_MAX)) + "..."
-                : text;
+        return Warnings.abbreviated(text, TERM_CHARS_SHOWN_MAX);
     }
 
     private void requireType(Iri provider) {

@@ -47,8 +47,7 @@ final class DescriptionWriter {
     /** @param graph if present, the statements are written as the graph of this name in TriG */
     DescriptionWriter(List<Statement> statements, Map<String, String> prefixes, Optional<String> graph) {
         this.graph = graph;
-        Map<String, String> known = new TreeMap<>(
-                Map.of("rdf", Facts.RDF, "rdfs", Facts.RDFS, "owl", Facts.OWL, "xsd", Facts.XSD, "skos", Facts.SKOS));
+        Map<String, String> known = new TreeMap<>(Facts.STANDARD_PREFIXES);
         known.putAll(prefixes);
         known.keySet().removeIf(prefix -> !PREFIX.matcher(prefix).matches());
         for (Statement statement : statements) {

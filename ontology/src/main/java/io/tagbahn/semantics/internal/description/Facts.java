@@ -6,6 +6,7 @@ import io.tagbahn.model.Statement;
 import io.tagbahn.model.Term;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -27,6 +28,10 @@ public final class Facts {
     public static final String OWL = "http://www.w3.org/2002/07/owl#";
     public static final String XSD = "http://www.w3.org/2001/XMLSchema#";
     public static final String SKOS = "http://www.w3.org/2004/02/skos/core#";
+
+    /** The prefixes that no ontology has to declare. */
+    public static final Map<String, String> STANDARD_PREFIXES =
+            Map.of("rdf", RDF, "rdfs", RDFS, "owl", OWL, "xsd", XSD, "skos", SKOS);
 
     /** States a type without advertising it. A reasoner reads it as {@code rdf:type}. */
     public static final Iri TYPE = new Iri("https://tagbahn.io/ns#type");

@@ -63,6 +63,10 @@ public final class NamedParts {
                         .isPresent();
     }
 
+    public static String subjectOf(String fact) {
+        return fact.substring(1, fact.indexOf('>'));
+    }
+
     /** Returns the object of a statement, if it is an IRI. */
     public static Optional<String> objectOf(String fact) {
         int predicateEnd = fact.indexOf('>', fact.indexOf('>') + 1);
@@ -120,10 +124,6 @@ public final class NamedParts {
                         .toList())
                 .filter(parts -> areWhole(description, owned, parts))
                 .findFirst();
-    }
-
-    private static String subjectOf(String fact) {
-        return fact.substring(1, fact.indexOf('>'));
     }
 
     /** Returns whether a description was generated from exactly these statements. */

@@ -1,16 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.description;
 
-import io.tagbahn.model.Iri;
-import io.tagbahn.model.Statement;
-import io.tagbahn.model.Tag;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -54,7 +50,11 @@ public final class WholeDescriptions {
         }
         diagnostics = diagnostics(incomplete.keySet(), description -> incomplete.getOrDefault(description, 0));
         for (String fact : shared) {
-            if (fact.indexOf('~') < 0 || ownedObject(fact).map(isWhole::test).orElse(true)) {
+            if (fact.indexOf('~') < 0
+                    || NamedParts.objectOf(fact)
+                            .flatMap(OwnedIri::parse)
+                            .map(isWhole::test)
+                            .orElse(true)) {
                 facts.add(fact);
             }
         }
@@ -63,12 +63,6 @@ public final class WholeDescriptions {
 
     private static OwnedIri provider(OwnedIri node) {
         return new OwnedIri(node.description(), node.statements(), "");
-    }
-
-    private static Optional<OwnedIri> ownedObject(String fact) {
-        return ((Statement) Tag.parse(fact)).object() instanceof Iri object
-                ? OwnedIri.parse(object.value())
-                : Optional.empty();
     }
 
     /**

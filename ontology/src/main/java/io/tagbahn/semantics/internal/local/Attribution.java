@@ -82,11 +82,7 @@ public final class Attribution {
             return all;
         }
         PersistentMap.Editor<String, List<String>> editor = all.edit();
-        if (statements.isEmpty()) {
-            editor.remove(description);
-        } else {
-            editor.put(description, statements);
-        }
+        editor.putOrRemove(description, statements, List::isEmpty);
         return editor.build();
     }
 
@@ -138,7 +134,7 @@ public final class Attribution {
     public void learn(Collection<String> record) {
         NamedParts stated = new NamedParts(record);
         for (String tag : record) {
-            String description = tag.substring(1, tag.indexOf('>'));
+            String description = NamedParts.subjectOf(tag);
             if (NamedParts.isType(tag) && open.contains(description)) {
                 List<String> owned = facts.of(description);
                 Optional<List<String>> found = NamedParts.ownAmong(description, owned, stated.all(description))

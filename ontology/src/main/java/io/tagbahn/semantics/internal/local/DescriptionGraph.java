@@ -92,11 +92,7 @@ public final class DescriptionGraph extends GraphBase implements TripleCounts {
         replacements.forEach((subject, triples) -> {
             about(subject).forEach(triple -> setOf.apply(triple).remove(triple));
             triples.forEach(triple -> setOf.apply(triple).put(triple, triple));
-            if (triples.isEmpty()) {
-                subjects.remove(subject);
-            } else {
-                subjects.put(subject, List.copyOf(new LinkedHashSet<>(triples)));
-            }
+            subjects.putOrRemove(subject, List.copyOf(new LinkedHashSet<>(triples)), List::isEmpty);
         });
         var predicates = byPredicate.edit();
         var counts = countsByPredicate.edit();
@@ -109,14 +105,10 @@ public final class DescriptionGraph extends GraphBase implements TripleCounts {
                 count += triples.size()
                         - before.getOrDefault(set.getKey(), PersistentMap.empty())
                                 .size();
-                putUnlessEmpty(objects, set.getKey(), triples);
+                objects.putOrRemove(set.getKey(), triples, PersistentMap::isEmpty);
             }
-            putUnlessEmpty(predicates, predicate, objects.build());
-            if (count == 0) {
-                counts.remove(predicate);
-            } else {
-                counts.put(predicate, count);
-            }
+            predicates.putOrRemove(predicate, objects.build(), PersistentMap::isEmpty);
+            counts.putOrRemove(predicate, count, total -> total == 0);
         });
         return new DescriptionGraph(shared, sharedCounts, counts.build(), subjects.build(), predicates.build());
     }
@@ -132,15 +124,6 @@ public final class DescriptionGraph extends GraphBase implements TripleCounts {
     @Override
     public long objects(Node predicate) {
         return objectsOf(predicate).size() + sharedCounts.objects(predicate);
-    }
-
-    private static <K, V extends PersistentMap<?, ?>> void putUnlessEmpty(
-            PersistentMap.Editor<K, V> map, K key, V value) {
-        if (value.isEmpty()) {
-            map.remove(key);
-        } else {
-            map.put(key, value);
-        }
     }
 
     private List<Triple> about(Node subject) {

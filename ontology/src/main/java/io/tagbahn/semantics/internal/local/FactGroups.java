@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.local;
 
+import io.tagbahn.semantics.internal.description.NamedParts;
 import io.tagbahn.semantics.internal.description.OwnedIri;
 import io.tagbahn.semantics.internal.description.WholeDescriptions;
 import java.util.ArrayList;
@@ -46,12 +47,10 @@ public final class FactGroups {
         }
         int predicateEnd = fact.indexOf('>', subjectEnd + 1);
         ownerOf(fact.substring(subjectEnd + "> <".length(), predicateEnd)).ifPresent(action);
-        if (fact.startsWith("> <", predicateEnd)) {
-            Optional<String> target = ownerOf(fact.substring(predicateEnd + "> <".length(), fact.length() - 1));
-            if (!target.equals(ownerOf(fact.substring(1, subjectEnd)))) {
-                target.ifPresent(action);
-            }
-        }
+        NamedParts.objectOf(fact)
+                .flatMap(FactGroups::ownerOf)
+                .filter(target -> !Optional.of(target).equals(ownerOf(NamedParts.subjectOf(fact))))
+                .ifPresent(action);
     }
 
     /**
@@ -65,7 +64,7 @@ public final class FactGroups {
         Map<String, Optional<String>> owners = new HashMap<>();
         Set<String> changed = new HashSet<>();
         changes.forEach((fact, exists) -> {
-            Optional<String> owner = owners.computeIfAbsent(fact.substring(1, fact.indexOf('>')), FactGroups::ownerOf);
+            Optional<String> owner = owners.computeIfAbsent(NamedParts.subjectOf(fact), FactGroups::ownerOf);
             if (owner.isPresent()
                     ? update(owner.get(), fact, exists)
                     : exists ? shared.add(fact) : shared.remove(fact)) {

@@ -12,6 +12,7 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -165,6 +166,11 @@ public final class PersistentMap<K, V> {
 
         public void remove(K key) {
             changes.put(key, new Change<>(hash(key), key, null));
+        }
+
+        /** Puts a value, or removes the key if the value is empty. */
+        public void putOrRemove(K key, V value, Predicate<V> isEmpty) {
+            changes.put(key, new Change<>(hash(key), key, isEmpty.test(value) ? null : value));
         }
 
         public PersistentMap<K, V> build() {

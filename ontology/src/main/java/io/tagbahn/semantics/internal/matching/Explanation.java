@@ -15,7 +15,6 @@ import io.tagbahn.semantics.internal.closure.TagFacts;
 import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.semantics.internal.description.DescriptionText;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -75,9 +74,7 @@ final class Explanation {
             List<Leaves.Link> ofQuery = closure.leaves().linksOf(from.value());
             if (!ofTag.isEmpty()) {
                 LeafPath path = shortest(ofTag.stream(), from);
-                List<Integer> fromQuery = new ArrayList<>(path.rest());
-                Collections.reverse(fromQuery);
-                append(fromQuery);
+                append(path.rest().reversed());
                 append(path.link());
             } else if (!ofQuery.isEmpty()) {
                 LeafPath path = shortest(ofQuery.stream().filter(link -> !link.isType()), to);
@@ -126,9 +123,9 @@ final class Explanation {
 
     private void anySwapped(Iri advertised) {
         int swapped = closure.predicateNode(closure.node(advertised), true);
-        List<Integer> fromTag = new ArrayList<>(closure.predicates().pathToNearest(swapped, closure::isNamedForward));
-        Collections.reverse(fromTag);
-        append(fromTag);
+        append(closure.predicates()
+                .pathToNearest(swapped, closure::isNamedForward)
+                .reversed());
     }
 
     private void appendPath(Hierarchy hierarchy, int requested, int advertised) {
@@ -146,9 +143,7 @@ final class Explanation {
             case OVERLAP -> down < 0 || (up >= 0 && up <= down);
         };
         if (isNarrower) {
-            List<Integer> fromTag = new ArrayList<>(hierarchy.pathFromInstance(advertised, requested));
-            Collections.reverse(fromTag);
-            append(fromTag);
+            append(hierarchy.pathFromInstance(advertised, requested).reversed());
         } else {
             append(hierarchy.path(requested, advertised));
         }

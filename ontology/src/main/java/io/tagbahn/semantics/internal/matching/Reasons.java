@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.matching;
 
+import static io.tagbahn.semantics.internal.description.Facts.OWL;
+import static io.tagbahn.semantics.internal.description.Facts.RDF;
+import static io.tagbahn.semantics.internal.description.Facts.RDFS;
+import static io.tagbahn.semantics.internal.description.Facts.SKOS;
+
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Match;
 import io.tagbahn.semantics.internal.axioms.PlainNames;
@@ -23,12 +28,9 @@ public final class Reasons {
 
     private static final String IS_A = "is a";
     private static final String SAME = "is the same as";
-    private static final String RDFS = "http://www.w3.org/2000/01/rdf-schema#";
-    private static final String OWL = "http://www.w3.org/2002/07/owl#";
-    private static final String SKOS = "http://www.w3.org/2004/02/skos/core#";
 
     private static final Map<String, String> VERBS = Map.ofEntries(
-            Map.entry("http://www.w3.org/1999/02/22-rdf-syntax-ns#type", IS_A),
+            Map.entry(RDF + "type", IS_A),
             Map.entry(RDFS + "subClassOf", IS_A),
             Map.entry(RDFS + "subPropertyOf", "is a kind of"),
             Map.entry(OWL + "equivalentClass", SAME),

@@ -7,6 +7,7 @@ import io.tagbahn.model.Literal;
 import io.tagbahn.model.Statement;
 import io.tagbahn.semantics.internal.closure.Concepts;
 import io.tagbahn.semantics.internal.closure.UnknownName;
+import io.tagbahn.semantics.internal.description.Facts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -248,7 +249,7 @@ public final class SpellingResolver {
 
     private List<Iri> expansions(String name) {
         List<Iri> declared = concepts.expansions(name);
-        String standard = Spellings.STANDARD_PREFIXES.get(name.substring(0, Math.max(0, name.indexOf(':'))));
+        String standard = Facts.STANDARD_PREFIXES.get(name.substring(0, Math.max(0, name.indexOf(':'))));
         return declared.isEmpty() && standard != null
                 ? Concepts.iri(standard + withoutPrefix(name)).stream().toList()
                 : declared;

@@ -13,7 +13,6 @@ import io.tagbahn.semantics.internal.description.DescriptionText;
 import io.tagbahn.semantics.internal.description.Facts;
 import io.tagbahn.semantics.internal.description.OwnedIri;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -21,10 +20,6 @@ import java.util.stream.Collectors;
 
 /** Abbreviates tags and patterns for people to read. {@link SpellingResolver} expands the labels again. */
 public final class Spellings {
-
-    /** The prefixes that no ontology has to declare. */
-    static final Map<String, String> STANDARD_PREFIXES =
-            Map.of("rdf", Facts.RDF, "rdfs", Facts.RDFS, "owl", Facts.OWL, "xsd", Facts.XSD, "skos", Facts.SKOS);
 
     static final String DATATYPE_MARK = "\"^^";
 
@@ -119,7 +114,7 @@ public final class Spellings {
     }
 
     private static Optional<String> standardName(Iri term) {
-        return STANDARD_PREFIXES.entrySet().stream()
+        return Facts.STANDARD_PREFIXES.entrySet().stream()
                 .filter(prefix -> prefix.getValue().equals(Vocabulary.namespace(term.value())))
                 .map(prefix -> prefix.getKey() + ":" + Concepts.shortName(term))
                 .findFirst();

@@ -1,21 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.parsing;
 
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.internal.limits.Gzip;
 import io.tagbahn.semantics.internal.limits.MemoryBudget;
 import io.tagbahn.semantics.internal.syntax.BadDocument;
 import io.tagbahn.semantics.internal.syntax.DocumentText;
 import io.tagbahn.semantics.internal.syntax.ParseMeter;
+import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Decompresses and decodes a file as it was saved. */
+/** Reads, decompresses and decodes a file as it was saved. */
 public final class SavedBytes {
 
     private static final String GZIP = "\u001f\u008b";
@@ -40,6 +43,15 @@ public final class SavedBytes {
             StandardCharsets.UTF_32LE, StandardCharsets.UTF_32BE, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE);
 
     private SavedBytes() {}
+
+    /** @throws InvalidArgument with the file's name as its field, if the file is unreadable or too large */
+    public static byte[] read(Path file, int bytesMax) {
+        try {
+            return TextFile.readBytes(file, bytesMax);
+        } catch (BadTextFile e) {
+            throw new InvalidArgument(file.toString(), e.reason());
+        }
+    }
 
     /** Returns the content of a file that may be gzip. Decompression stops at the limit. */
     public static byte[] uncompressed(byte[] file, int bytesMax, MemoryBudget memory) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.reasoning;
 
+import io.tagbahn.semantics.internal.rules.RuleLocality;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -98,7 +99,7 @@ final class HierarchyRules {
     /** Returns what identifies a rule apart from its names. Jena's own comparison considers all variables equal. */
     private static List<Object> shapeOf(Rule rule) {
         List<Object> shape = new ArrayList<>(List.of(rule.isBackward(), rule.bodyLength()));
-        Stream.concat(Stream.of(rule.getBody()), Stream.of(rule.getHead())).forEach(clause -> {
+        RuleLocality.clauses(rule).forEach(clause -> {
             if (clause instanceof TriplePattern pattern) {
                 Stream.of(pattern.getSubject(), pattern.getPredicate(), pattern.getObject())
                         .forEach(term ->

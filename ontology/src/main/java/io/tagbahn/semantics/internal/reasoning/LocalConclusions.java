@@ -7,6 +7,7 @@ import io.tagbahn.semantics.internal.closure.Derivation;
 import io.tagbahn.semantics.internal.closure.Leaves;
 import io.tagbahn.semantics.internal.closure.TagFacts;
 import io.tagbahn.semantics.internal.closure.TermClosure;
+import io.tagbahn.semantics.internal.description.NamedParts;
 import io.tagbahn.semantics.internal.limits.MemoryBudget;
 import io.tagbahn.semantics.internal.local.Attribution;
 import io.tagbahn.semantics.internal.local.DescriptionGraph;
@@ -314,7 +315,7 @@ final class LocalConclusions {
             input.types().forEach(type -> addLink(new Leaves.Link(type, false), sharedTypes));
             inference.derived().axioms().forEach(axiom -> addLink(new Leaves.Link(axiom, true), sharedDerived));
             for (String fact : input.accepted()) {
-                partOf(fact.substring(1, fact.indexOf('>')))
+                partOf(NamedParts.subjectOf(fact))
                         .map(owner -> accepted.computeIfAbsent(owner, first -> new ArrayList<>()))
                         .orElse(sharedFacts)
                         .add(fact);
@@ -349,11 +350,9 @@ final class LocalConclusions {
         }
 
         private static <K, V> long count(List<K> keys, Map<K, List<V>> values) {
-            long count = 0;
-            for (K key : keys) {
-                count += values.getOrDefault(key, List.of()).size();
-            }
-            return count;
+            return keys.stream()
+                    .mapToLong(key -> values.getOrDefault(key, List.of()).size())
+                    .sum();
         }
     }
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.reasoning;
 
+import io.tagbahn.semantics.internal.rules.RuleLocality;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
-import java.util.stream.Stream;
 import org.apache.jena.graph.Node;
 import org.apache.jena.reasoner.TriplePattern;
 import org.apache.jena.reasoner.rulesys.Builtin;
@@ -40,7 +40,9 @@ final class RuleCheck {
         if (Arrays.stream(rule.getBody()).anyMatch(Rule.class::isInstance)) {
             return Optional.of("a nested rule must come after '->'");
         }
-        return clauses(rule).flatMap(clause -> problem(clause).stream()).findFirst();
+        return RuleLocality.clauses(rule)
+                .flatMap(clause -> problem(clause).stream())
+                .findFirst();
     }
 
     private static Optional<String> problem(ClauseEntry clause) {
@@ -84,9 +86,5 @@ final class RuleCheck {
         } catch (PatternSyntaxException e) {
             return Optional.of("builtin 'regex' has an invalid pattern: " + e.getDescription());
         }
-    }
-
-    private static Stream<ClauseEntry> clauses(Rule rule) {
-        return Stream.concat(Arrays.stream(rule.getBody()), Arrays.stream(rule.getHead()));
     }
 }

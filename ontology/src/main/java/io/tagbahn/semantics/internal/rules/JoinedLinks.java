@@ -32,7 +32,7 @@ public final class JoinedLinks {
     }
 
     private static void add(Rule rule, Set<Node> joined) {
-        List<TriplePattern> body = patterns(rule.getBody());
+        List<TriplePattern> body = RuleLocality.patterns(rule.getBody()).toList();
         List<Node> identified = new ArrayList<>();
         for (TriplePattern pattern : body) {
             Node link = pattern.getPredicate();
@@ -41,7 +41,7 @@ public final class JoinedLinks {
                 identified.add(pattern.getSubject()); // a copy has no axioms
             }
         }
-        patterns(rule.getHead()).stream()
+        RuleLocality.patterns(rule.getHead())
                 .filter(conclusion -> joined.contains(conclusion.getPredicate()))
                 .forEach(conclusion -> identified.add(conclusion.getObject()));
         for (Object clause : rule.getBody()) {
@@ -58,12 +58,5 @@ public final class JoinedLinks {
                 .map(TriplePattern::getPredicate)
                 .filter(Node::isURI)
                 .forEach(joined::add);
-    }
-
-    private static List<TriplePattern> patterns(Object[] clauses) {
-        return Stream.of(clauses)
-                .filter(TriplePattern.class::isInstance)
-                .map(TriplePattern.class::cast)
-                .toList();
     }
 }

@@ -204,7 +204,8 @@ public final class RuleLocality {
                 term -> Functor.isFunctor(term) ? terms((Functor) term.getLiteralValue()) : Stream.of(term));
     }
 
-    private static Stream<ClauseEntry> clauses(Rule rule) {
+    /** Returns the clauses of a rule's body, and then those of its head. */
+    public static Stream<ClauseEntry> clauses(Rule rule) {
         return Stream.concat(Stream.of(rule.getBody()), Stream.of(rule.getHead()));
     }
 
@@ -212,7 +213,7 @@ public final class RuleLocality {
         return clauses(rule).filter(Functor.class::isInstance).map(Functor.class::cast);
     }
 
-    private static Stream<TriplePattern> patterns(ClauseEntry[] clauses) {
+    static Stream<TriplePattern> patterns(ClauseEntry[] clauses) {
         return Stream.of(clauses).filter(TriplePattern.class::isInstance).map(TriplePattern.class::cast);
     }
 }

@@ -64,12 +64,8 @@ public final class SharedFacts {
         return readsPredicate.test(TagTriples.predicateOf(fact));
     }
 
-    static Node subjectOf(String fact) {
-        return Vocabulary.node(fact.substring(1, fact.indexOf('>')));
-    }
-
     public Node nameOf(String fact) {
-        return synonyms.nameOf(subjectOf(fact));
+        return synonyms.nameOf(Vocabulary.node(NamedParts.subjectOf(fact)));
     }
 
     /** Returns the resources about which the reasoner reads a statement. */

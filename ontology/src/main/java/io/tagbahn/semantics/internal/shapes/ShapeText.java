@@ -3,6 +3,7 @@ package io.tagbahn.semantics.internal.shapes;
 
 import io.tagbahn.semantics.internal.axioms.ConceptNotes;
 import io.tagbahn.semantics.internal.description.DescriptionText;
+import io.tagbahn.semantics.internal.syntax.Warnings;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -35,9 +36,7 @@ public record ShapeText(PrefixMap prefixes) {
 
     public static String cut(@Nullable String text) {
         String line = Objects.toString(text, "it is nested too deeply").replaceAll("\\p{C}+", " ");
-        return line.codePointCount(0, line.length()) > CHARS_MAX
-                ? line.substring(0, line.offsetByCodePoints(0, CHARS_MAX)) + "..."
-                : line;
+        return Warnings.abbreviated(line, CHARS_MAX);
     }
 
     String term(Node term) {

@@ -57,20 +57,18 @@ public final class ParseMeter {
 
     /** Counts memory that is about to be allocated and kept. */
     public void charge(long bytes) {
-        throwIfExhausted();
-        try {
-            chargeMemory.accept(bytes);
-        } catch (RuntimeException e) {
-            exhausted = e;
-            throw e;
-        }
+        apply(chargeMemory, bytes);
     }
 
     /** Checks that there is room for memory that is needed briefly, or is charged later. It is not counted. */
     public void require(long bytes) {
+        apply(requireMemory, bytes);
+    }
+
+    private void apply(LongConsumer operation, long bytes) {
         throwIfExhausted();
         try {
-            requireMemory.accept(bytes);
+            operation.accept(bytes);
         } catch (RuntimeException e) {
             exhausted = e;
             throw e;

@@ -40,9 +40,13 @@ public final class Warnings {
 
     /** Makes a document's text fit for a message: short, and without control characters. */
     public static String shown(String text) {
-        boolean isLong = text.codePointCount(0, text.length()) > SHOWN_CHARS;
-        String head = isLong ? text.substring(0, text.offsetByCodePoints(0, SHOWN_CHARS)) + "..." : text;
-        return head.replaceAll("[\\p{Cc}\\p{Cs}]", " ");
+        return abbreviated(text, SHOWN_CHARS).replaceAll("[\\p{Cc}\\p{Cs}]", " ");
+    }
+
+    /** Cuts a text after a number of code points, and marks the cut with an ellipsis. */
+    public static String abbreviated(String text, int max) {
+        boolean isLong = text.codePointCount(0, text.length()) > max;
+        return isLong ? text.substring(0, text.offsetByCodePoints(0, max)) + "..." : text;
     }
 
     public static String quoted(String text) {
