@@ -84,8 +84,8 @@ public record StatedAxioms(
     private static void read(Graph graph, AxiomKind kind, Set<Axiom> axioms, ParseMeter meter) {
         graph.find(Node.ANY, Vocabulary.node(kind.predicate()), Node.ANY).forEach(triple -> {
             if (kind == AxiomKind.INTERSECTION_OF || kind == AxiomKind.UNION_OF) {
-                for (Node part : parts(graph, triple.getObject(), meter)) {
-                    take(kind, triple.getSubject(), part, axioms, meter);
+                for (Node member : members(graph, triple.getObject(), meter)) {
+                    take(kind, triple.getSubject(), member, axioms, meter);
                 }
             } else {
                 take(kind, triple.getSubject(), triple.getObject(), axioms, meter);
@@ -114,8 +114,8 @@ public record StatedAxioms(
     }
 
     /** Returns the members of an RDF list. Terminates even if the list is cyclic or branches. */
-    private static Set<Node> parts(Graph graph, Node list, ParseMeter meter) {
-        Set<Node> parts = new HashSet<>();
+    private static Set<Node> members(Graph graph, Node list, ParseMeter meter) {
+        Set<Node> members = new HashSet<>();
         Set<Node> seen = new HashSet<>();
         Deque<Node> pending = new ArrayDeque<>();
         pending.add(list);
@@ -124,16 +124,16 @@ public record StatedAxioms(
             if (cell.isLiteral() || !seen.add(cell)) {
                 continue;
             }
-            List<Node> members = objects(graph, cell, RDF.first.asNode());
+            List<Node> firsts = objects(graph, cell, RDF.first.asNode());
             List<Node> rests = objects(graph, cell, RDF.rest.asNode());
             meter.spend(
-                    STEPS_PER_CELL * (members.size() + rests.size()),
+                    STEPS_PER_CELL * (firsts.size() + rests.size()),
                     "many unions or intersections share long lists; name the shared class once");
-            meter.require(ENTRY_BYTES * (seen.size() + parts.size() + members.size()));
-            parts.addAll(members);
+            meter.require(ENTRY_BYTES * (seen.size() + members.size() + firsts.size()));
+            members.addAll(firsts);
             pending.addAll(rests);
         }
-        return parts;
+        return members;
     }
 
     private static List<Node> objects(Graph graph, Node subject, Node predicate) {

@@ -32,22 +32,22 @@ public final class TermSuggester {
     /**
      * Sorted entries: the hash of a name or one of its deletions in the high 32 bits, the term's index in the low 32.
      */
-    private final long[] parts;
+    private final long[] keys;
 
     public TermSuggester(Collection<String> iris) {
         this(new String[0], new long[0], term -> false, iris);
     }
 
     /** Merges the entries that stay, which are sorted already, with those of the added terms. */
-    private TermSuggester(String[] oldTerms, long[] oldParts, Predicate<String> stays, Collection<String> added) {
+    private TermSuggester(String[] oldTerms, long[] oldKeys, Predicate<String> stays, Collection<String> added) {
         String[] kept = Arrays.stream(oldTerms).filter(stays).toArray(String[]::new);
         this.terms = Stream.concat(Arrays.stream(kept), added.stream()).toArray(String[]::new);
         Arrays.sort(terms);
-        this.parts =
+        this.keys =
                 new long[Arrays.stream(terms).mapToInt(TermSuggester::entries).sum()];
         int[] newIndexes = new int[oldTerms.length];
         Arrays.fill(newIndexes, GONE);
-        int firstAdded = parts.length;
+        int firstAdded = keys.length;
         int keptSoFar = 0;
         int old = 0;
         for (int i = 0; i < terms.length; i++) {
@@ -60,26 +60,26 @@ public final class TermSuggester {
             } else {
                 String name = name(terms[i]);
                 for (int gone = -1; gone < name.length(); gone++) {
-                    parts[--firstAdded] = ((long) hashWithout(name, gone) << 32) | i;
+                    keys[--firstAdded] = ((long) hashWithout(name, gone) << 32) | i;
                 }
             }
         }
-        Arrays.sort(parts, firstAdded, parts.length);
-        merge(oldParts, newIndexes, firstAdded);
+        Arrays.sort(keys, firstAdded, keys.length);
+        merge(oldKeys, newIndexes, firstAdded);
     }
 
-    /** Merges old entries with the added ones, which are at the end of {@link #parts}. */
-    private void merge(long[] oldParts, int[] newIndexes, int firstAdded) {
+    /** Merges old entries with the added ones, which are at the end of {@link #keys}. */
+    private void merge(long[] oldKeys, int[] newIndexes, int firstAdded) {
         int count = 0;
         int nextAdded = firstAdded;
-        for (long oldPart : oldParts) {
-            int index = newIndexes[(int) (oldPart & INDEX_MASK)];
+        for (long oldKey : oldKeys) {
+            int index = newIndexes[(int) (oldKey & INDEX_MASK)];
             if (index != GONE) {
-                long part = (oldPart & ~INDEX_MASK) | index;
-                while (nextAdded < parts.length && parts[nextAdded] < part) {
-                    parts[count++] = parts[nextAdded++];
+                long key = (oldKey & ~INDEX_MASK) | index;
+                while (nextAdded < keys.length && keys[nextAdded] < key) {
+                    keys[count++] = keys[nextAdded++];
                 }
-                parts[count++] = part;
+                keys[count++] = key;
             }
         }
     }
@@ -91,7 +91,7 @@ public final class TermSuggester {
      * @param added terms that this suggester does not have
      */
     public TermSuggester changed(Predicate<String> stays, Collection<String> added) {
-        return new TermSuggester(terms, parts, stays, added);
+        return new TermSuggester(terms, keys, stays, added);
     }
 
     /** Returns the number of index entries for a term. */
@@ -126,11 +126,11 @@ public final class TermSuggester {
         int compared = 0;
         for (int gone = -1; gone < name.length(); gone++) {
             long from = (long) hashWithout(name, gone) << 32;
-            int at = Arrays.binarySearch(parts, from);
+            int at = Arrays.binarySearch(keys, from);
             for (at = at < 0 ? -at - 1 : at;
-                    at < parts.length && parts[at] >> 32 == from >> 32 && compared < CANDIDATES_MAX;
+                    at < keys.length && keys[at] >> 32 == from >> 32 && compared < CANDIDATES_MAX;
                     at++) {
-                int term = (int) (parts[at] & INDEX_MASK);
+                int term = (int) (keys[at] & INDEX_MASK);
                 compared++;
                 int distance = distance(iri, name, terms[term]);
                 if (distance < bestDistance || (distance == bestDistance && term < best)) {

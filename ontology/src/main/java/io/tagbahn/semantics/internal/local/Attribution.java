@@ -44,13 +44,13 @@ public final class Attribution {
     private PersistentMap<String, List<String>> links = PersistentMap.empty();
 
     /** The descriptions that their digests have not confirmed yet. */
-    private Set<String> open = new HashSet<>();
+    private Set<String> unconfirmed = new HashSet<>();
 
     /**
      * The statements that an unconfirmed description was connected to when its host's registration was read. If more
      * arrive, the registration is read again.
      */
-    private final Map<String, Set<String>> readAmong = new HashMap<>();
+    private final Map<String, Set<String>> connectedWhenRead = new HashMap<>();
 
     private final Set<String> withheld = new HashSet<>();
 
@@ -62,12 +62,12 @@ public final class Attribution {
 
     /** Notes that the tags of a description have changed. */
     public void changed(String description) {
-        readAmong.remove(description);
+        connectedWhenRead.remove(description);
         withheld.remove(description);
         if (facts.isWhole(description)) {
-            open.add(description);
+            unconfirmed.add(description);
         } else {
-            open.remove(description);
+            unconfirmed.remove(description);
         }
         parts = with(parts, description, List.of());
         links = with(
@@ -103,7 +103,7 @@ public final class Attribution {
         Map<String, String> wanted = new HashMap<>();
         Map<List<String>, List<String>> equalParts = new HashMap<>();
         int wasted = 0;
-        for (String description : List.copyOf(open)) {
+        for (String description : List.copyOf(unconfirmed)) {
             List<String> owned = facts.of(description);
             if (NamedParts.areWhole(description, owned, List.of())) {
                 confirm(description, List.of());
@@ -118,7 +118,7 @@ public final class Attribution {
                 continue;
             }
             wasted += connected.size();
-            Set<String> known = readAmong.get(description);
+            Set<String> known = connectedWhenRead.get(description);
             if (known == null || (connected.size() <= SMALL_MAX && !known.containsAll(connected))) {
                 owned.stream().filter(NamedParts::isType).findFirst().ifPresent(tag -> wanted.put(description, tag));
                 if (known == null && wanted.containsKey(description) && withheld.add(description)) {
@@ -126,7 +126,8 @@ public final class Attribution {
                 }
             }
         }
-        open = new HashSet<>(open); // a hash set never shrinks its table, and each iteration would scan all of it
+        unconfirmed = new HashSet<>(
+                unconfirmed); // a hash set never shrinks its table, and each iteration would scan all of it
         return List.copyOf(wanted.values());
     }
 
@@ -135,7 +136,7 @@ public final class Attribution {
         NamedParts stated = new NamedParts(record);
         for (String tag : record) {
             String description = NamedParts.subjectOf(tag);
-            if (NamedParts.isType(tag) && open.contains(description)) {
+            if (NamedParts.isType(tag) && unconfirmed.contains(description)) {
                 List<String> owned = facts.of(description);
                 Optional<List<String>> found = NamedParts.ownAmong(description, owned, stated.all(description))
                         .or(() -> NamedParts.ownAmong(
@@ -145,7 +146,7 @@ public final class Attribution {
                 } else {
                     // The host has further plain tags about the parts, or the token may not read all of its tags. The
                     // statements are then treated as plain tags.
-                    readAmong.put(description, Set.copyOf(connectedTo(description, SMALL_MAX)));
+                    connectedWhenRead.put(description, Set.copyOf(connectedTo(description, SMALL_MAX)));
                     put(description, List.of());
                 }
             }
@@ -153,8 +154,8 @@ public final class Attribution {
     }
 
     private void confirm(String description, List<String> statements) {
-        open.remove(description);
-        readAmong.remove(description);
+        unconfirmed.remove(description);
+        connectedWhenRead.remove(description);
         put(description, statements);
     }
 

@@ -19,7 +19,7 @@ import io.tagbahn.semantics.internal.syntax.IriLimits;
 import io.tagbahn.semantics.internal.syntax.IriMask;
 import io.tagbahn.semantics.internal.syntax.JsonLdCost;
 import io.tagbahn.semantics.internal.syntax.JsonPrecheck;
-import io.tagbahn.semantics.internal.syntax.MeteredText;
+import io.tagbahn.semantics.internal.syntax.MeteredReader;
 import io.tagbahn.semantics.internal.syntax.ParseMeter;
 import io.tagbahn.semantics.internal.syntax.ParserMessages;
 import io.tagbahn.semantics.internal.syntax.RdfTerms;
@@ -230,7 +230,7 @@ final class RdfDocument {
                 parser.set(LangJSONLD11.JSONLD_OPTIONS, options);
             }
             String input = format == SourceFormat.RDF_XML ? prepareXml(source, baseIri, parser) : source;
-            MeteredText metered = new MeteredText(input, lang(format), meter);
+            MeteredReader metered = new MeteredReader(input, lang(format), meter);
             parser.source(metered).parse(new Sink(metered));
         } catch (RuntimeException e) {
             meter.throwIfExhausted();
@@ -331,9 +331,9 @@ final class RdfDocument {
     /** Collects triples up to the limit. */
     private final class Sink extends StreamRDFBase {
 
-        private final MeteredText source;
+        private final MeteredReader source;
 
-        Sink(MeteredText source) {
+        Sink(MeteredReader source) {
             this.source = source;
         }
 

@@ -85,7 +85,7 @@ public final class IncrementalReasoner {
             checked = Optional.of(reasoner);
             readsShared = facts.shared().stream().anyMatch(reasoner::reads);
         }
-        if (readsShared && (withGraph || !reasoner.reasoning().isRdfs())) {
+        if (readsShared && (withGraph || !reasoner.setup().isRdfs())) {
             return attribution.guess();
         }
         attribution.release();
@@ -133,7 +133,7 @@ public final class IncrementalReasoner {
     private Conclusions concludeAll(TagReasoner reasoner, boolean withGraph, MemoryBudget memory) {
         wholeRuns++;
         if (facts.hasDescriptions()) {
-            Optional<RuleSet> rules = reasoner.reasoning().ruleSet();
+            Optional<RuleSet> rules = reasoner.setup().ruleSet();
             RuleLocality locality = new RuleLocality(rules.map(RuleSet::rules).orElse(List.of()));
             Optional<String> ofRules = locality.obstacle(reasoner.graphs())
                     .or(() -> rules.flatMap(set -> set.hooks().stream().findFirst())

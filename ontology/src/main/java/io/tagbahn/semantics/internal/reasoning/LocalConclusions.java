@@ -42,11 +42,11 @@ import org.apache.jena.graph.Triple;
 import org.apache.jena.rdf.model.ModelFactory;
 
 /**
- * The conclusions of local rules, divided into a shared part and one part for each description, which a run over that
+ * The conclusions of local rules, divided into a shared partition and one for each description, which a run over that
  * description alone can replace. Not thread-safe, but each version that it returns is immutable.
  *
- * <p>A description is <em>pinned</em> to the shared part if it can affect anything but itself: something else refers to
- * it, its nodes are not {@link Leaves}, or a builtin fails on it, which every answer reports.
+ * <p>A description is <em>pinned</em> to the shared partition if it can affect anything but itself: something else
+ * refers to it, its nodes are not {@link Leaves}, or a builtin fails on it, which every answer reports.
  */
 final class LocalConclusions {
 
@@ -55,7 +55,7 @@ final class LocalConclusions {
      *
      * @param size their memory, in the facts of a {@link ReasoningBudget}
      */
-    private record Part(List<Node> subjects, List<String> leaves, long size) {}
+    private record Partition(List<Node> subjects, List<String> leaves, long size) {}
 
     private final TagReasoner reasoner;
     private final FactGroups facts;
@@ -66,12 +66,12 @@ final class LocalConclusions {
     private final Optional<String> backwardFailure;
     private final SharedTriples sharedTriples;
     private final DerivedAxioms.SharedOrder sharedOrder;
-    private final Map<String, Part> parts = new HashMap<>();
+    private final Map<String, Partition> partitions = new HashMap<>();
     private Optional<DescriptionGraph> graph;
     private Versions versions;
     private Conclusions conclusions;
 
-    /** The memory of the shared part and all others. */
+    /** The memory of the shared partition and all others. */
     private long size;
 
     /** Runs the reasoner over everything. */
@@ -198,8 +198,8 @@ final class LocalConclusions {
             FactInput input = new FactInput(spellings, reasoner, ownStatements());
             long kept = size
                     - changed.stream()
-                            .flatMap(each -> Stream.ofNullable(parts.get(each)))
-                            .mapToLong(Part::size)
+                            .flatMap(each -> Stream.ofNullable(partitions.get(each)))
+                            .mapToLong(Partition::size)
                             .sum();
             ReasonerSetup.Inference inference =
                     infer(input, batch, kept, memory.apply(kept * MemoryBudget.FACT_BYTES), threads);
@@ -219,7 +219,7 @@ final class LocalConclusions {
     private ReasonerSetup.Inference infer(
             FactInput input, Batch batch, long kept, MemoryBudget memory, Executor threads) {
         try {
-            return ReasoningBudget.runOn(threads, reasoner.reasoning().limits(), memory, budget -> {
+            return ReasoningBudget.runOn(threads, reasoner.setup().limits(), memory, budget -> {
                 budget.keep(kept);
                 Graph data = ModelFactory.createDefaultModel().getGraph();
                 input.addTo(data, plan.predicates(), budget);
@@ -237,22 +237,22 @@ final class LocalConclusions {
     }
 
     private void replace(Collection<String> removed, List<String> added, Batch batch) {
-        Map<String, Part> newParts = batch.parts();
+        Map<String, Partition> newPartitions = batch.partitions();
         PersistentMap.Editor<String, String> descriptions =
                 conclusions.descriptions().edit();
         for (String description : removed) {
             descriptions.remove(description);
-            Part part = parts.remove(description);
-            if (part != null) {
-                size -= part.size();
+            Partition partition = partitions.remove(description);
+            if (partition != null) {
+                size -= partition.size();
                 batch.accepted.putIfAbsent(description, List.of());
-                part.subjects().forEach(subject -> batch.triples.putIfAbsent(subject, List.of()));
-                part.leaves().forEach(leaf -> batch.links.putIfAbsent(leaf, List.of()));
+                partition.subjects().forEach(subject -> batch.triples.putIfAbsent(subject, List.of()));
+                partition.leaves().forEach(leaf -> batch.links.putIfAbsent(leaf, List.of()));
             }
         }
         added.forEach(description -> descriptions.put(description, description));
-        parts.putAll(newParts);
-        size += newParts.values().stream().mapToLong(Part::size).sum();
+        partitions.putAll(newPartitions);
+        size += newPartitions.values().stream().mapToLong(Partition::size).sum();
 
         List<String> incomplete = facts.diagnostics();
         TermClosure before = conclusions.closure();
@@ -275,7 +275,7 @@ final class LocalConclusions {
                 new Conclusions(closure, read, conclusions.illTyped(), incomplete, conclusions.diagnostics(), next);
     }
 
-    /** Divides the results of one run between the shared part and the descriptions. */
+    /** Divides the results of one run between the shared partition and the descriptions. */
     private final class Batch {
         final Map<Node, List<Triple>> triples = new HashMap<>();
         final Map<String, List<Leaves.Link>> links = new HashMap<>();
@@ -285,13 +285,13 @@ final class LocalConclusions {
         final List<String> sharedFacts = new ArrayList<>();
         private final Map<String, Optional<String>> owners = new HashMap<>();
 
-        /** Returns the description to whose part a term belongs. */
-        private Optional<String> partOf(String term) {
+        /** Returns the description to whose partition a term belongs. */
+        private Optional<String> partitionOf(String term) {
             return owners.computeIfAbsent(term, FactGroups::ownerOf).filter(owner -> !pinned.contains(owner));
         }
 
         boolean isShared(String term) {
-            return partOf(term).isEmpty();
+            return partitionOf(term).isEmpty();
         }
 
         boolean isShared(Node term) {
@@ -315,7 +315,7 @@ final class LocalConclusions {
             input.types().forEach(type -> addLink(new Leaves.Link(type, false), sharedTypes));
             inference.derived().axioms().forEach(axiom -> addLink(new Leaves.Link(axiom, true), sharedDerived));
             for (String fact : input.accepted()) {
-                partOf(NamedParts.subjectOf(fact))
+                partitionOf(NamedParts.subjectOf(fact))
                         .map(owner -> accepted.computeIfAbsent(owner, first -> new ArrayList<>()))
                         .orElse(sharedFacts)
                         .add(fact);
@@ -331,20 +331,20 @@ final class LocalConclusions {
             }
         }
 
-        Map<String, Part> parts() {
+        Map<String, Partition> partitions() {
             Map<String, List<Node>> subjects = triples.keySet().stream()
                     .collect(Collectors.groupingBy(
-                            subject -> partOf(subject.getURI()).orElseThrow()));
+                            subject -> partitionOf(subject.getURI()).orElseThrow()));
             Map<String, List<String>> leaves = links.keySet().stream()
-                    .collect(Collectors.groupingBy(leaf -> partOf(leaf).orElseThrow()));
-            Map<String, Part> found = new HashMap<>();
+                    .collect(Collectors.groupingBy(leaf -> partitionOf(leaf).orElseThrow()));
+            Map<String, Partition> found = new HashMap<>();
             accepted.forEach((description, read) -> {
                 List<Node> ownSubjects = List.copyOf(subjects.getOrDefault(description, List.of()));
                 List<String> ownLeaves = List.copyOf(leaves.getOrDefault(description, List.of()));
                 long ownSize = read.stream().mapToLong(FactInput::sizeOf).sum()
                         + count(ownSubjects, triples)
                         + count(ownLeaves, links);
-                found.put(description, new Part(ownSubjects, ownLeaves, ownSize));
+                found.put(description, new Partition(ownSubjects, ownLeaves, ownSize));
             });
             return found;
         }

@@ -33,10 +33,10 @@ final class RepeatedFacts {
     RepeatedFacts(TagReasoner reasoner, OwnStatements own) {
         this.reasoner = reasoner;
         this.own = own;
-        this.ruleTerms = own.parts().isEmpty() ? Set.of() : reasoner.reasoning().ruleTerms();
+        this.ruleTerms = own.parts().isEmpty() ? Set.of() : reasoner.setup().ruleTerms();
         this.joinedLinks = own.parts().isEmpty()
                 ? Set.of()
-                : reasoner.reasoning()
+                : reasoner.setup()
                         .ruleSet()
                         .map(rules -> JoinedLinks.of(rules.rules()))
                         .orElse(Set.of());
@@ -93,7 +93,7 @@ final class RepeatedFacts {
                     .forEach(
                             fact -> triples.add(redirect(Triple.create(owned, fact.getPredicate(), fact.getObject()))));
             // A selector sees the original name anyway, and RDFS concludes nothing about an object.
-            if (!reasoner.reasoning().isRdfs()) {
+            if (!reasoner.setup().isRdfs()) {
                 for (Triple fact : reasoner.ontologyFacts().find(Node.ANY, original)) {
                     if (!fact.getPredicate().equals(RDF.Nodes.type)
                             && reasoner.predicates().test(fact.getPredicate().getURI())) {

@@ -60,7 +60,7 @@ public final class TagReasoner implements Premises {
             List<String> diagnostics,
             Optional<FactGraph> graph) {}
 
-    private final ReasonerSetup reasoning;
+    private final ReasonerSetup setup;
     private final List<Ontology> ontologies;
     private final TermClosure stated;
     private final RuleTerms terms;
@@ -70,19 +70,19 @@ public final class TagReasoner implements Premises {
     private final PredicateSet readsPredicate;
 
     /** Copies the reasoning's model, if it has one. The reasoner does not run yet. */
-    public TagReasoner(ReasonerSetup reasoning, Collection<Ontology> ontologies, OntologyScope scope) {
-        this.reasoning = reasoning;
-        this.ontologies = reasoning.documents(ontologies);
+    public TagReasoner(ReasonerSetup setup, Collection<Ontology> ontologies, OntologyScope scope) {
+        this.setup = setup;
+        this.ontologies = setup.documents(ontologies);
         this.stated = TermClosure.withDerived(this.ontologies, scope, Derivation.NONE);
-        this.terms = reasoning.terms();
+        this.terms = setup.terms();
         this.hierarchy = new RegistryHierarchy(stated);
-        this.ontologyFacts = new OntologyFacts(reasoning.included(this.ontologies), scope);
+        this.ontologyFacts = new OntologyFacts(setup.included(this.ontologies), scope);
         this.queried = PredicateSet.NONE;
         this.readsPredicate = predicatesFor(queried);
     }
 
     private TagReasoner(TagReasoner original, PredicateSet queried) {
-        this.reasoning = original.reasoning;
+        this.setup = original.setup;
         this.ontologies = original.ontologies;
         this.stated = original.stated;
         this.terms = original.terms;
@@ -93,7 +93,7 @@ public final class TagReasoner implements Premises {
     }
 
     private PredicateSet predicatesFor(PredicateSet wanted) {
-        return terms.readUnder(graphs(), reasoning.isRdfs() ? hierarchy.withSources(wanted) : wanted);
+        return terms.readUnder(graphs(), setup.isRdfs() ? hierarchy.withSources(wanted) : wanted);
     }
 
     /** Returns a reasoner whose graph has every statement with one of these predicates, whether stated or concluded. */
@@ -199,7 +199,7 @@ public final class TagReasoner implements Premises {
 
     ReasonerSetup.WholeRun run(FactInput input, int facts, MemoryBudget memory, Optional<Consumer<Triple>> entailed) {
         try {
-            return reasoning.derive(ontologies, stated.scope(), input, terms, Optional.of(hierarchy), memory, entailed);
+            return setup.derive(ontologies, stated.scope(), input, terms, Optional.of(hierarchy), memory, entailed);
         } catch (InvalidArgument e) {
             throw withFactCount(e, facts);
         }
@@ -225,7 +225,7 @@ public final class TagReasoner implements Premises {
     /** Only RDFS uses the registry's synonyms. Other reasoners have their own rules for equivalence. */
     @Override
     public Synonyms synonyms() {
-        return reasoning.isRdfs() ? hierarchy.synonyms() : Synonyms.NONE;
+        return setup.isRdfs() ? hierarchy.synonyms() : Synonyms.NONE;
     }
 
     OntologyFacts ontologyFacts() {
@@ -248,26 +248,26 @@ public final class TagReasoner implements Premises {
 
     @Override
     public Set<String> ruleTerms() {
-        return reasoning.ruleTerms();
+        return setup.ruleTerms();
     }
 
     @Override
     public boolean isRdfs() {
-        return reasoning.isRdfs();
+        return setup.isRdfs();
     }
 
     @Override
     public ReasoningLimits limits() {
-        return reasoning.limits();
+        return setup.limits();
     }
 
-    ReasonerSetup reasoning() {
-        return reasoning;
+    ReasonerSetup setup() {
+        return setup;
     }
 
     @Override
     public List<Graph> graphs() {
-        return reasoning.included(ontologies).stream().map(Ontology::graph).toList();
+        return setup.included(ontologies).stream().map(Ontology::graph).toList();
     }
 
     /** Returns the predicates of the facts and axioms that a rule may read. */

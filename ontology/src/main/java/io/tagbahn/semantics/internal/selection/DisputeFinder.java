@@ -47,10 +47,10 @@ final class DisputeFinder {
     private final Premises premises;
     private final Twins twins;
 
-    private final Set<Node> named = new HashSet<>();
+    private final Set<Node> namedParts = new HashSet<>();
 
     /** The resources on which hosts can disagree. */
-    private final List<Node> open;
+    private final List<Node> disputableResources;
 
     /** For each of those resources, the tags that may link it to a provider. */
     private final Map<Node, List<String>> links = new HashMap<>();
@@ -65,20 +65,20 @@ final class DisputeFinder {
         this.shared = own.shared();
         this.versions = versions;
         Set<Node> agreed = agreedParts();
-        this.open = shared.resources().stream()
+        this.disputableResources = shared.resources().stream()
                 .filter(resource -> versions.find(resource) != null
                         || (!agreed.contains(resource)
-                                && (named.contains(resource)
+                                && (namedParts.contains(resource)
                                         || shared.about(resource).size() > 1)))
                 .sorted(Comparator.comparing(Node::getURI))
                 .toList();
-        if (!open.isEmpty()) {
+        if (!disputableResources.isEmpty()) {
             findLinks();
         }
     }
 
     private void findLinks() {
-        open.forEach(resource -> links.put(resource, new ArrayList<>()));
+        disputableResources.forEach(resource -> links.put(resource, new ArrayList<>()));
         Consumer<String> add =
                 link -> Optional.ofNullable(links.get(targetOf(link))).ifPresent(all -> all.add(link));
         own.links().forEach((_, ofDescription) -> ofDescription.forEach(add));
@@ -101,7 +101,7 @@ final class DisputeFinder {
     }
 
     /**
-     * Collects the {@link #named} parts, and returns those that cannot be disputed: one description has all statements
+     * Collects the {@link #namedParts}, and returns those that cannot be disputed: one description has all statements
      * about them, and no tag outside a description links to them.
      */
     private Set<Node> agreedParts() {
@@ -112,7 +112,7 @@ final class DisputeFinder {
             statements.stream()
                     .collect(Collectors.groupingBy(shared::nameOf, Collectors.toSet()))
                     .forEach((part, stated) -> {
-                        named.add(part);
+                        namedParts.add(part);
                         if (stated.size() >= shared.readAbout(part).size() && stated.containsAll(shared.about(part))) {
                             agreed.add(part);
                         }
@@ -134,7 +134,7 @@ final class DisputeFinder {
     }
 
     DisputableFacts disputable(SparqlSelector selector) {
-        if (open.isEmpty() && !selector.query().mayCompare()) {
+        if (disputableResources.isEmpty() && !selector.query().mayCompare()) {
             return DisputableFacts.NONE;
         }
         if (byQuery.size() >= QUERIES_MAX) {
@@ -156,7 +156,7 @@ final class DisputeFinder {
 
     private DisputableFacts disputable(ProviderQuery query) {
         // Any pattern may match what a version of a provider states, which must not count for its other hosts.
-        List<Node> read = open.stream()
+        List<Node> read = disputableResources.stream()
                 .filter(resource -> versions.find(resource) != null
                         || query.patterns().stream().anyMatch(pattern -> reads(pattern, resource)))
                 .toList();
@@ -265,7 +265,7 @@ final class DisputeFinder {
         Set<InstanceId> ofFirst = hostsByStatement.get(statements.getFirst());
         return ofFirst != null
                 && (versions.find(resource) != null
-                        || named.contains(resource)
+                        || namedParts.contains(resource)
                         || statements.stream().anyMatch(statement -> !ofFirst.equals(hostsByStatement.get(statement))));
     }
 
@@ -276,7 +276,7 @@ final class DisputeFinder {
             Set<String> drained) {
         return new DisputeSearch(own, versions, hostsByStatement, hostsByProvider, services)
                 .find(
-                        open.stream()
+                        disputableResources.stream()
                                 .filter(resource -> isContested(resource, hostsByStatement))
                                 .collect(Collectors.toMap(resource -> resource, this::linksOf)),
                         drained.stream()

@@ -373,18 +373,18 @@ public final class ShapeCheck {
             Set<Node> subjects = new HashSet<>();
             for (Triple fact : data.triples) {
                 Node subject = fact.getSubject();
-                aim(found, subject, TargetType.targetSubjectsOf, fact.getPredicate());
-                aim(found, fact.getObject(), TargetType.targetObjectsOf, fact.getPredicate());
+                addFocusNode(found, subject, TargetType.targetSubjectsOf, fact.getPredicate());
+                addFocusNode(found, fact.getObject(), TargetType.targetObjectsOf, fact.getPredicate());
                 if (subjects.add(subject)) {
-                    aim(found, subject, TargetType.targetNode, subject);
+                    addFocusNode(found, subject, TargetType.targetNode, subject);
                     G.allTypesOfNodeRDFS(data, subject)
-                            .forEach(type -> aim(found, subject, TargetType.targetClass, type));
+                            .forEach(type -> addFocusNode(found, subject, TargetType.targetClass, type));
                 }
             }
             return found;
         }
 
-        private void aim(Map<Node, Set<Shape>> found, Node focus, TargetType type, Node term) {
+        private void addFocusNode(Map<Node, Set<Shape>> found, Node focus, TargetType type, Node term) {
             for (Shape shape : shapesByTarget.getOrDefault(new Target(type, term), List.of())) {
                 data.spend(20);
                 found.computeIfAbsent(focus, _ -> new LinkedHashSet<>()).add(shape);

@@ -136,7 +136,7 @@ public final class JsonPrecheck {
                 plain.append((char) unit(text, at));
                 at += 5;
             } else if (c == '\\') {
-                plain.append(meant(text.charAt(++at)));
+                plain.append(unescaped(text.charAt(++at)));
             } else {
                 plain.append(c);
             }
@@ -144,7 +144,7 @@ public final class JsonPrecheck {
         return plain.toString();
     }
 
-    private static char meant(char escaped) {
+    private static char unescaped(char escaped) {
         int place = "bfnrt".indexOf(escaped);
         return place < 0 ? escaped : "\b\f\n\r\t".charAt(place);
     }

@@ -5,7 +5,7 @@
  * <ul>
  *   <li><b>Before a parse,</b> {@code DocumentText} decodes the bytes. The classes whose names end in {@code Precheck}
  *       reject what a parser cannot read safely, and those that end in {@code Repair} rewrite tolerable defects.
- *   <li><b>During a parse,</b> {@code MeteredText} feeds the parser, {@code RdfTerms} creates its nodes, and
+ *   <li><b>During a parse,</b> {@code MeteredReader} feeds the parser, {@code RdfTerms} creates its nodes, and
  *       {@code TripleTable} collects its triples.
  *   <li><b>Afterwards,</b> {@code ParserMessages} rewords an error, or {@code TurtleWriter} converts the document.
  * </ul>

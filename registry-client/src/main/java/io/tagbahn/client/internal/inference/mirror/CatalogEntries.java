@@ -99,8 +99,8 @@ final class CatalogEntries {
         }
 
         /** @throws io.tagbahn.model.RegistryFault if the entries would exceed the budget after a commit */
-        Replacement add(List<String> page, boolean isMarked) {
-            incomplete |= isMarked;
+        Replacement add(List<String> page, boolean isPageIncomplete) {
+            incomplete |= isPageIncomplete;
             unconfirmedBytes -= EntryBudget.weightOf(
                     page.stream().filter(unconfirmed::remove).toList());
             List<String> fresh = page.stream().filter(entry -> !contains(entry)).toList();

@@ -66,7 +66,7 @@ public final class CatalogMirror {
         CLOSED
     }
 
-    private static final Duration WAIT = Duration.ofSeconds(30);
+    private static final Duration POLL_WAIT = Duration.ofSeconds(30);
 
     /**
      * The wait of a long poll while the catalog is incomplete. It is short, because a node does not answer an open poll
@@ -80,7 +80,7 @@ public final class CatalogMirror {
     /** How often the position may expire during one read. */
     private static final int EXPIRIES_MAX = 8;
 
-    private static final Duration PAGE = Duration.ofSeconds(10);
+    private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     /** The pause after access was denied. It is long, because nodes log and count each denial. */
@@ -156,11 +156,11 @@ public final class CatalogMirror {
     /** Starts to follow the changes, unless the mirror already does or is closed. */
     public void start() {
         if (state.compareAndSet(State.ON_DEMAND, State.FOLLOWING)) {
-            read(currentTurn());
+            read(readsSoFar());
         }
     }
 
-    private synchronized long currentTurn() {
+    private synchronized long readsSoFar() {
         return reads;
     }
 
@@ -273,7 +273,7 @@ public final class CatalogMirror {
             }
             isReading = true;
             reads++;
-            Duration usualWait = incomplete ? WAIT_WHILE_INCOMPLETE : WAIT;
+            Duration usualWait = incomplete ? WAIT_WHILE_INCOMPLETE : POLL_WAIT;
             wait = requested == null && currentAtNanos.isPresent() ? usualWait : Duration.ZERO;
             result = requested == null ? new CompletableFuture<>() : requested;
             requested = null;
@@ -362,7 +362,7 @@ public final class CatalogMirror {
         NodeCall<Response> call = (node, context) -> requestPage(node, wait, context);
         CompletionStage<Response> response = switch (state()) {
             case ON_DEMAND -> polling.calls().pinnedCall(config.callTimeout(), affinity, call);
-            case FOLLOWING -> polling.calls().longPoll(wait.plus(PAGE).multipliedBy(2), affinity, call);
+            case FOLLOWING -> polling.calls().longPoll(wait.plus(PAGE_TIMEOUT).multipliedBy(2), affinity, call);
             case CLOSED -> CompletableFuture.failedFuture(new Unreachable("the copy of the tags is closed"));
         };
         return response.thenCompose(this::applyPage);
@@ -377,10 +377,10 @@ public final class CatalogMirror {
         }
         Duration forCoverage = state() == State.FOLLOWING && !incomplete ? WAIT_FOR_COVERAGE : Duration.ZERO;
         Duration forChanges = context.attempt() > 0 ? Duration.ZERO : wait;
-        Duration patience = resumes ? forCoverage : forChanges;
+        Duration pollWait = resumes ? forCoverage : forChanges;
         CatalogRequest request =
                 new CatalogRequest(token, true, resumes ? Optional.of(entries.digests()) : Optional.empty());
-        return budget.requestPage(limit -> node.semantics().catalog(request, limit, patience, context))
+        return budget.requestPage(limit -> node.semantics().catalog(request, limit, pollWait, context))
                 .thenApply(content ->
                         new Response(content, new Position(content.page().token(), context.token())))
                 .whenComplete((response, error) -> {

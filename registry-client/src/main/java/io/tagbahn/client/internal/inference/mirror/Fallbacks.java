@@ -35,8 +35,8 @@ public final class Fallbacks {
     private Fallbacks() {}
 
     /** Fetches the fallback list of the client's namespace. The result is empty if only the registry can follow it. */
-    public static CompletableFuture<Optional<List<Namespace>>> fetch(ClientContext runtime) {
-        return runtime.calls()
+    public static CompletableFuture<Optional<List<Namespace>>> fetch(ClientContext client) {
+        return client.calls()
                 .read((node, context) -> node.admin()
                         .listNamespaces(false, context)
                         .thenApply(usable -> listOf(

@@ -102,11 +102,11 @@ public final class HostWatches {
             List<List<Instance>> known =
                     batchTags.stream().map(WatchedTag::instances).toList();
             this.response =
-                    new LatestResponse<>(runtime, target, WatchUpdate::tags, thread, () -> onResponse(this), known);
+                    new LatestResponse<>(client, target, WatchUpdate::tags, thread, () -> onResponse(this), known);
         }
     }
 
-    private final ClientContext runtime;
+    private final ClientContext client;
     private final OwnerThread thread;
 
     private final CoalescingTask openTask;
@@ -114,11 +114,11 @@ public final class HostWatches {
     private final Set<WatchedTag> unwatched = new LinkedHashSet<>();
     private final Set<Batch> batches = new LinkedHashSet<>();
 
-    public HostWatches(ClientContext runtime, OwnerThread thread) {
-        this.runtime = runtime;
+    public HostWatches(ClientContext client, OwnerThread thread) {
+        this.client = client;
         this.thread = thread;
 
-        this.openTask = new CoalescingTask(thread, runtime.timer(), this::open);
+        this.openTask = new CoalescingTask(thread, client.timer(), this::open);
     }
 
     /** Watches a tag, and returns its hosts if they are known already. */
@@ -187,12 +187,12 @@ public final class HostWatches {
             all.sort(Comparator.comparing(tag -> tag.spelling)); // so that a host that comes or goes wakes one watch
         }
         int from = 0;
-        for (List<String> part :
-                TagHosts.parts(runtime, all.stream().map(tag -> tag.spelling).toList(), tagsMax)) {
+        for (List<String> spellings :
+                TagHosts.batches(client, all.stream().map(tag -> tag.spelling).toList(), tagsMax)) {
             batches.add(new Batch(
-                    all.subList(from, from + part.size()),
-                    part.size() == all.size() && 2 * part.size() <= TAGS_PER_WATCH_MAX));
-            from += part.size();
+                    all.subList(from, from + spellings.size()),
+                    spellings.size() == all.size() && 2 * spellings.size() <= TAGS_PER_WATCH_MAX));
+            from += spellings.size();
         }
     }
 
@@ -240,9 +240,9 @@ public final class HostWatches {
     CompletionStage<Void> refreshEmptyTags(Predicate<String> exists) {
         List<String> empty =
                 tags.keySet().stream().filter(this::isEmpty).filter(exists).toList();
-        return Futures.all(TagHosts.parts(runtime, empty, TAGS_PER_WATCH_MAX).stream()
-                .map(part -> runtime.calls()
-                        .read((node, context) -> node.tagDiscover(part, context))
+        return Futures.all(TagHosts.batches(client, empty, TAGS_PER_WATCH_MAX).stream()
+                .map(spellings -> client.calls()
+                        .read((node, context) -> node.tagDiscover(spellings, context))
                         .thenAcceptAsync(this::fill, thread))
                 .toList());
     }

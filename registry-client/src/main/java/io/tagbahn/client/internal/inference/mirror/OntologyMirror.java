@@ -59,7 +59,7 @@ public final class OntologyMirror implements OntologySource {
     /** @param bytes the memory that was charged to the budget for this document */
     private record Parsed(Ontology ontology, long bytes) {}
 
-    private final ClientContext runtime;
+    private final ClientContext client;
     private final SharedLookups statusReads;
 
     private final Optional<Reasoning> reasoning;
@@ -96,10 +96,10 @@ public final class OntologyMirror implements OntologySource {
 
     private volatile Compiled latest = Compiled.NONE;
 
-    public OntologyMirror(ClientContext runtime, Optional<Reasoning> reasoning) {
-        this.runtime = runtime;
-        this.statusReads = new SharedLookups(runtime.polling().timing());
-        this.compiler = runtime.workers(
+    public OntologyMirror(ClientContext client, Optional<Reasoning> reasoning) {
+        this.client = client;
+        this.statusReads = new SharedLookups(client.polling().timing());
+        this.compiler = client.workers(
                 ClientContext.Job.ONTOLOGIES,
                 new ThreadPoolExecutor(
                         0,
@@ -139,7 +139,7 @@ public final class OntologyMirror implements OntologySource {
     }
 
     private CompletableFuture<NodeStatus> readStatus() {
-        return statusReads.lookup(NodeStatus.class, () -> runtime.calls().read(RegistryNode::status));
+        return statusReads.lookup(NodeStatus.class, () -> client.calls().read(RegistryNode::status));
     }
 
     @Override
@@ -165,27 +165,27 @@ public final class OntologyMirror implements OntologySource {
                 return update;
             }
             if (update.isDone() && documentsVersion.equals(Optional.of(reported)) && !isRetryDue()) {
-                confirmedNanos = runtime.nanos().getAsLong();
+                confirmedNanos = client.nanos().getAsLong();
                 return CompletableFuture.completedFuture(latest);
             }
             if (update.isDone()) {
-                backlog = Optional.of(new Backlog(runtime.polling()));
+                backlog = Optional.of(new Backlog(client.polling()));
             }
             next = Futures.all(List.of(update, start)).toCompletableFuture().thenCompose(done -> fetch(reported));
             update = next;
             requestedVersion = reported;
         }
         Runnable closeAction = this::close;
-        runtime.addCloseAction(closeAction); // only during the update, because nobody closes an index
+        client.addCloseAction(closeAction); // only during the update, because nobody closes an index
         CompletionStage<Compiled> ended = next;
-        ended.whenComplete((done, error) -> runtime.removeCloseAction(closeAction));
+        ended.whenComplete((done, error) -> client.removeCloseAction(closeAction));
         start.complete(null); // outside the lock, because a call runs the application's token source
         return next;
     }
 
     private boolean isRetryDue() {
         OptionalLong due = retryNanos;
-        return due.isPresent() && runtime.nanos().getAsLong() - due.getAsLong() >= 0;
+        return due.isPresent() && client.nanos().getAsLong() - due.getAsLong() >= 0;
     }
 
     private CompletableFuture<Compiled> fetch(String reported) {
@@ -231,11 +231,11 @@ public final class OntologyMirror implements OntologySource {
      * as much time to regain its ontologies as to regain its hosts.
      */
     private boolean mayHaveLostDocuments(List<OntologyInfo> infos) {
-        long restartNanos = runtime.calls().restarts().lastRestartNanos().orElse(confirmedNanos);
-        long sinceNanos = runtime.nanos().getAsLong() - restartNanos;
+        long restartNanos = client.calls().restarts().lastRestartNanos().orElse(confirmedNanos);
+        long sinceNanos = client.nanos().getAsLong() - restartNanos;
         List<String> listed = infos.stream().map(info -> info.iri().value()).toList();
         return restartNanos - confirmedNanos > 0
-                && sinceNanos < runtime.config().kept().refillTime().toNanos()
+                && sinceNanos < client.config().kept().refillTime().toNanos()
                 && !listed.containsAll(documents.keySet());
     }
 
@@ -269,7 +269,7 @@ public final class OntologyMirror implements OntologySource {
     }
 
     private <T> CompletableFuture<T> download(NodeAffinity source, NodeCall<T> call) {
-        return runtime.calls().pinnedCall(DOWNLOAD_TIMEOUT, source, call);
+        return client.calls().pinnedCall(DOWNLOAD_TIMEOUT, source, call);
     }
 
     private Parsed parse(OntologyDocument document, OntologyBudget budget) {
@@ -292,14 +292,14 @@ public final class OntologyMirror implements OntologySource {
         scope = scopeOf(ontologies, reported);
         String version = TermClosure.versionOf(ontologies, scope);
         documents = fetched;
-        confirmedNanos = runtime.nanos().getAsLong();
+        confirmedNanos = client.nanos().getAsLong();
         if (isRetry || !documentsVersion.equals(Optional.of(version))) {
             try {
                 latest = reasoning.isPresent()
                         ? Compiled.of(ontologies, scope, reasoning.get(), budget)
                         : Compiled.of(TermClosure.of(ontologies, scope));
                 retryNanos = OptionalLong.empty();
-                runtime.calls().counters().failingReasoners.remove(this);
+                client.calls().counters().failingReasoners.remove(this);
             } catch (InvalidArgument e) {
                 recordFailure(e, version);
             }
@@ -330,10 +330,10 @@ public final class OntologyMirror implements OntologySource {
                     failure.getMessage());
         }
         retryNanos = failure.field().equals(ReasoningLimits.TIME) || (isTooLarge && !delegates)
-                ? OptionalLong.of(runtime.nanos().getAsLong() + REASONING_RETRY.toNanos())
+                ? OptionalLong.of(client.nanos().getAsLong() + REASONING_RETRY.toNanos())
                 : OptionalLong.empty();
         if (!delegates) {
-            runtime.calls().counters().failingReasoners.add(this);
+            client.calls().counters().failingReasoners.add(this);
         }
         latest = delegates ? Compiled.delegated(version) : latest.failedWith(failure);
         documentsVersion = Optional.of(version);
@@ -343,6 +343,6 @@ public final class OntologyMirror implements OntologySource {
     @Override
     public void close() {
         compiler.shutdownNow();
-        runtime.calls().counters().failingReasoners.remove(this);
+        client.calls().counters().failingReasoners.remove(this);
     }
 }

@@ -74,7 +74,7 @@ public final class ReasonerRuns {
     private final ClientContext client;
     private final OwnerThread thread;
     private final ReasonerPace pace;
-    private final NamespaceTags target;
+    private final NamespaceTags namespaceTags;
     private final FactWarnings warnings;
     private final CoalescingTask startTask;
     private final Runnable closeAction = this::close;
@@ -114,14 +114,14 @@ public final class ReasonerRuns {
      */
     private volatile long runToRepeat = -1;
 
-    ReasonerRuns(ClientContext client, OwnerThread thread, ReasonerPace pace, NamespaceTags target) {
+    ReasonerRuns(ClientContext client, OwnerThread thread, ReasonerPace pace, NamespaceTags namespaceTags) {
         this.client = client;
         this.thread = thread;
         this.worker = client.workers(ClientContext.Job.REASONER, newWorker());
         this.pace = pace;
-        this.target = target;
+        this.namespaceTags = namespaceTags;
         this.demand = new FactDemand(client.nanos(), counts);
-        this.withheld = new WithheldDescriptions(target, this::enqueue);
+        this.withheld = new WithheldDescriptions(namespaceTags, this::enqueue);
         this.warnings = new FactWarnings(client.polling(), log::warn);
         this.startTask = new CoalescingTask(thread, client.timer(), this::start);
     }
@@ -326,9 +326,10 @@ public final class ReasonerRuns {
     private void enqueue() {
         if (queued == null) {
             queued = new Run(
-                    new Backlog(client.polling(), target.entries().behindSinceNanos()), new CompletableFuture<>());
+                    new Backlog(client.polling(), namespaceTags.entries().behindSinceNanos()),
+                    new CompletableFuture<>());
             startTask.request();
-            target.statusChanged();
+            namespaceTags.statusChanged();
         }
     }
 
@@ -341,7 +342,7 @@ public final class ReasonerRuns {
         }
         long beganNanos = client.nanos().getAsLong();
         Duration delay = pace.delay(beganNanos);
-        if (target.expectsRemovals()) {
+        if (namespaceTags.expectsRemovals()) {
             delay = Collections.max(List.of(
                     delay, REMOVAL_WAIT.minusNanos(beganNanos - run.backlog().arrivedNanos())));
         }
@@ -354,10 +355,10 @@ public final class ReasonerRuns {
         Map<String, Boolean> input = changes;
         input.forEach(changesInRun::putIfAbsent);
         changes = new HashMap<>();
-        TagIndex tags = target.runStarted();
+        TagIndex tags = namespaceTags.runStarted();
         boolean withGraph = keepsGraph;
         RunCost cost = new RunCost(client);
-        List<InstanceId> moving = target.movingHosts();
+        List<InstanceId> moving = namespaceTags.movingHosts();
         Function<Records, Result> conclude = records -> conclude(current, records, tags, withGraph);
         CompletionStage<Result> work = CompletableFuture.completedFuture(input)
                 .thenComposeAsync(
@@ -454,7 +455,7 @@ public final class ReasonerRuns {
         } else if (error != null) {
             fail(Futures.cause(error));
         }
-        target.runEnded(Optional.ofNullable(result).map(Result::index));
+        namespaceTags.runEnded(Optional.ofNullable(result).map(Result::index));
         startTask.request();
     }
 
@@ -471,7 +472,7 @@ public final class ReasonerRuns {
             long number = ended;
             client.polling().after(OntologyMirror.REASONING_RETRY, () -> {
                 runToRepeat = number;
-                target.statusChanged();
+                namespaceTags.statusChanged();
             });
         }
     }

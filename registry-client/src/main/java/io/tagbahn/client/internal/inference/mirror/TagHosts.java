@@ -17,12 +17,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Looks up the instances of many tags in sequential batches. */
-public record TagHosts(ClientContext runtime, QueryDeadline deadline) {
+public record TagHosts(ClientContext client, QueryDeadline deadline) {
 
     /** Splits tags into batches that each fit in one call. */
-    static List<List<String>> parts(ClientContext runtime, List<String> tags, int tagsMax) {
-        int partMax = Math.min(tagsMax, runtime.config().inference().tagsPerCallMax());
-        return TagParts.split(tags, partMax, runtime.config().connection().frameBytesMax(), tag -> tag);
+    static List<List<String>> batches(ClientContext client, List<String> tags, int tagsMax) {
+        int batchMax = Math.min(tagsMax, client.config().inference().tagsPerCallMax());
+        return TagParts.split(tags, batchMax, client.config().connection().frameBytesMax(), tag -> tag);
     }
 
     public CompletableFuture<TagPeers> fetch(List<String> tags) {
@@ -30,14 +30,14 @@ public record TagHosts(ClientContext runtime, QueryDeadline deadline) {
         if (tags.isEmpty()) {
             return all;
         }
-        for (List<String> batch : parts(runtime, tags, tags.size())) {
+        for (List<String> batch : batches(client, tags, tags.size())) {
             all = all.thenCompose(before -> fetchBatch(batch).thenApply(hosts -> union(before, hosts)));
         }
         return all;
     }
 
     private CompletableFuture<TagPeers> fetchBatch(List<String> tags) {
-        return runtime.calls()
+        return client.calls()
                 .call(deadline.ofCall(), Criticality.NORMAL, (node, context) -> node.tagDiscover(tags, context))
                 .exceptionallyCompose(error -> {
                     Throwable cause = Futures.cause(error);

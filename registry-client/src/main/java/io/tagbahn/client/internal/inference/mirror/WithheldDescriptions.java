@@ -39,7 +39,7 @@ public final class WithheldDescriptions implements HostWatches.Subscriber {
         static final Records NONE = new Records(List.of(), /* isComplete= */ true);
     }
 
-    private final NamespaceTags source;
+    private final NamespaceTags namespaceTags;
     private final Runnable runAgain;
     private Optional<HostWatches> watches = Optional.empty();
 
@@ -54,8 +54,8 @@ public final class WithheldDescriptions implements HostWatches.Subscriber {
 
     private boolean isRetryScheduled;
 
-    WithheldDescriptions(NamespaceTags source, Runnable runAgain) {
-        this.source = source;
+    WithheldDescriptions(NamespaceTags namespaceTags, Runnable runAgain) {
+        this.namespaceTags = namespaceTags;
         this.runAgain = runAgain;
     }
 
@@ -65,7 +65,7 @@ public final class WithheldDescriptions implements HostWatches.Subscriber {
     }
 
     private CompletableFuture<TagPeers> hostsOf(List<String> wanted) {
-        ClientContext client = source.client();
+        ClientContext client = namespaceTags.client();
         return new TagHosts(
                         client,
                         new QueryDeadline(client.nanos(), client.config().inference()))
@@ -86,7 +86,7 @@ public final class WithheldDescriptions implements HostWatches.Subscriber {
                     List<InstanceId> ids = Stream.concat(firstHosts, moving.stream())
                             .distinct()
                             .toList();
-                    return HostRecords.read(source.client().calls(), CallContext::inBackground, ids);
+                    return HostRecords.read(namespaceTags.client().calls(), CallContext::inBackground, ids);
                 })
                 .handle((records, error) -> records == null
                         ? new Records(List.of(), /* isComplete= */ false)
@@ -111,7 +111,7 @@ public final class WithheldDescriptions implements HostWatches.Subscriber {
             before.stream()
                     .filter(tag -> !tags.contains(tag))
                     .forEach(tag -> watches.get().unsubscribe(tag, this));
-            askedNanos = unanswered.isEmpty() ? source.client().nanos().getAsLong() : askedNanos;
+            askedNanos = unanswered.isEmpty() ? namespaceTags.client().nanos().getAsLong() : askedNanos;
             unanswered.clear();
             for (String tag : tags) {
                 Optional<HostWatches.Hosts> known = watches.get().subscribe(tag, this);
@@ -123,7 +123,8 @@ public final class WithheldDescriptions implements HostWatches.Subscriber {
             }
         }
         missingSinceNanos = mayHaveHosts
-                ? OptionalLong.of(missingSinceNanos.orElseGet(source.client().nanos()))
+                ? OptionalLong.of(
+                        missingSinceNanos.orElseGet(namespaceTags.client().nanos()))
                 : OptionalLong.empty();
         retryLater();
     }
@@ -132,19 +133,23 @@ public final class WithheldDescriptions implements HostWatches.Subscriber {
         if (missingSinceNanos.isPresent()
                 && watches.isPresent()
                 && !isRetryScheduled
-                && !source.runs().isClosed()) {
+                && !namespaceTags.runs().isClosed()) {
             isRetryScheduled = true;
-            source.client()
+            namespaceTags
+                    .client()
                     .polling()
                     .after(
                             RETRY_AFTER,
-                            new CoalescingTask(source.thread(), source.client().timer(), this::retry)::request);
+                            new CoalescingTask(
+                                    namespaceTags.thread(),
+                                    namespaceTags.client().timer(),
+                                    this::retry)::request);
         }
     }
 
     private void retry() {
         isRetryScheduled = false;
-        if (missingSinceNanos.isPresent() && source.entries().failure().isEmpty()) {
+        if (missingSinceNanos.isPresent() && namespaceTags.entries().failure().isEmpty()) {
             runAgain.run();
         } else {
             retryLater();
@@ -157,7 +162,7 @@ public final class WithheldDescriptions implements HostWatches.Subscriber {
             runAgain.run();
         }
         if (unanswered.remove(tag) && unanswered.isEmpty()) {
-            source.statusChanged();
+            namespaceTags.statusChanged();
         }
     }
 
@@ -173,7 +178,7 @@ public final class WithheldDescriptions implements HostWatches.Subscriber {
                                 runAgain.run();
                             }
                         },
-                        source.thread());
+                        namespaceTags.thread());
     }
 
     public void noteLag(Lag lag) {

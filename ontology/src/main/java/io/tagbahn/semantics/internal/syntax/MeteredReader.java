@@ -11,7 +11,7 @@ import org.apache.jena.riot.Lang;
  * Hands a document to a parser, and meters what the parser builds between two triples: a long token, the tree of an
  * {@code rdf:XMLLiteral}, or a huge number. The parser creates these before it calls any other code of ours.
  */
-public final class MeteredText extends StringReader {
+public final class MeteredReader extends StringReader {
 
     /** An element in the tree of an XML literal. */
     private static final long ELEMENT_BYTES = 300;
@@ -41,7 +41,7 @@ public final class MeteredText extends StringReader {
     private long word;
     private long longestWord;
 
-    public MeteredText(String text, Lang lang, ParseMeter meter) {
+    public MeteredReader(String text, Lang lang, ParseMeter meter) {
         super(text);
         this.meter = meter;
         this.isJson = lang.equals(Lang.JSONLD11);
