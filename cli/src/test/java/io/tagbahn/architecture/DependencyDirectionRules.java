@@ -204,7 +204,7 @@ final class DependencyDirectionRules {
     @ArchTest
     static final ArchRule clientInferenceDependsDownwards = downwards(
             "io.tagbahn.client.internal.inference",
-            List.of(Set.of("copy", "index"), Set.of("selectors", "reports"), Set.of("mirror")));
+            List.of(Set.of("copy", "index"), Set.of("selectors", "reports"), Set.of("mirror"), Set.of("ranking")));
 
     @ArchTest
     static final ArchRule semanticsEngineDependsDownwards = downwards(

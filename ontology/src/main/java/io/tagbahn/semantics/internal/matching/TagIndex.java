@@ -192,10 +192,8 @@ public final class TagIndex {
      * @param tagsMax no further provider is examined once there are this many tags
      */
     public MatchResult select(Providers providers, int tagsMax) {
-        MatchResult tags = search(WorkLimit.NONE)
+        return search(WorkLimit.NONE)
                 .select(providers.iris(), providers.groups().keySet(), tagsMax);
-        return new MatchResult(
-                tags.matches(), diagnose(providers, !tags.matches().isEmpty()), List.of(), tags.serviceNames());
     }
 
     /** Returns the tags that one provider selects, without diagnostics. */

@@ -36,16 +36,6 @@ public record Providers(
 
     public static final Providers NONE = new Providers(List.of(), List.of(), List.of(), Map.of(), List.of(), Map.of());
 
-    public Providers first(int count) {
-        return new Providers(
-                iris.subList(0, count),
-                ranks.subList(0, count),
-                columns.subList(0, count),
-                unknownTerms,
-                diagnostics,
-                groups);
-    }
-
     /** Returns a function that builds the row at a position, without the selector's own values. It does not refer to the other rows. */
     public Supplier<Map<String, Term>> rowAt(int position, SparqlSelector selector) {
         return new FoundRow(iris.get(position), columns.get(position), selector);

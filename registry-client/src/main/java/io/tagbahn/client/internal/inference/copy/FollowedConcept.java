@@ -29,7 +29,6 @@ import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.semantics.internal.matching.MatchResult;
 import io.tagbahn.semantics.internal.matching.TagIndex;
 import io.tagbahn.semantics.internal.rules.PredicateSet;
-import io.tagbahn.semantics.internal.selection.Providers;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -192,7 +191,7 @@ final class FollowedConcept implements HostWatches.Subscriber {
     }
 
     private Matches search(TagIndex index, int tagsMax) {
-        Matches matches = Matches.of(index, query, Providers.NONE, tagsMax);
+        Matches matches = Matches.of(index, query, tagsMax);
         add(matches.result());
         Set<String> matching = new HashSet<>(matches.tags());
         rows.keySet().stream().filter(tag -> !matching.contains(tag)).toList().forEach(this::remove);
@@ -307,7 +306,7 @@ final class FollowedConcept implements HostWatches.Subscriber {
         Set<InstanceId> matching;
         try {
             matching = SemanticAnswers.ids(
-                    Matches.amongRecords(report.records().available().values(), query, Providers.NONE, closure));
+                    Matches.amongRecords(report.records().available().values(), query, closure));
         } catch (InvalidArgument e) {
             matching = Set.of(); // the query's name no longer resolves
         }

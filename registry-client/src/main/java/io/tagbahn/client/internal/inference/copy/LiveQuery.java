@@ -257,7 +257,7 @@ public final class LiveQuery {
             Duration oldest = Collections.max(List.of(
                     age, followed.result().map(last -> last.freshness().age()).orElse(age)));
             followed.startFrom(found.answer(), oldest);
-            ranking = found.ranking().orElseThrow().forCalls((SparqlSelector) query);
+            ranking = found.forCalls();
             rejected = Set.of();
         }
         fail(failure, /* hasNewResult= */ true);
@@ -324,7 +324,7 @@ public final class LiveQuery {
         providers = Optional.of(chosen);
         Ranking rankingBefore = ranking;
         if (!hasSavedHosts || !fresh.matches().isEmpty()) {
-            ranking = found.ranking().orElseThrow().forCalls(selector);
+            ranking = found.forCalls();
             SavedRankings.save(runtime, cacheKey, selector, found);
         }
         return !followed.result().equals(before) || !ranking.equals(rankingBefore);

@@ -110,17 +110,13 @@ public final class NewValues {
                 SavedRankings.save(runtime, key, selector, found);
             }
         }
-        return new Update(
-                lag.mark(answer, ontologies.latest().failure(), runtime),
-                found.ranking().orElseThrow().forCalls(selector),
-                Set.of());
+        return new Update(lag.mark(answer, ontologies.latest().failure(), runtime), found.forCalls(), Set.of());
     }
 
     /** Runs a selector only to load its code and check its terms, so the registry does not hear of it. It fails only on a misspelled negation, because real values may otherwise succeed. */
     public CompletableFuture<Optional<Update>> warmUp(SparqlSelector selector) {
         return data.selectOnce(selector.withPlaceholders(), Urgency.AWAITED, new Lag())
-                .thenApply(answer -> answer.map(found ->
-                        new Update(found.answer(), found.ranking().orElseThrow().forCalls(selector), Set.of())))
+                .thenApply(answer -> answer.map(found -> new Update(found.answer(), found.forCalls(), Set.of())))
                 .exceptionally(error -> {
                     if (Failures.of(error) instanceof InvalidArgument invalid
                             && invalid.field().equals(FactGraph.NEGATION)) {

@@ -309,8 +309,8 @@ public final class RegistryCopy {
                     ? CompletableFuture.completedFuture(found)
                     : next.select(selector, time, isWanted));
         }
-        return first.thenApply(found -> found.map(hosts -> new LiveQuery.Update(
-                hosts.answer(), hosts.ranking().orElseThrow().forCalls(selector), Set.of())));
+        return first.thenApply(
+                found -> found.map(hosts -> new LiveQuery.Update(hosts.answer(), hosts.forCalls(), Set.of())));
     }
 
     private boolean needsFallback(Inferred found) {

@@ -135,8 +135,7 @@ final class RetainedHosts {
                 tags.selectors().of(query).map(SelectorRuns.Result::current).orElse(Optional.of(Providers.NONE));
         return providers.isPresent()
                 && tags.index()
-                        .filter(index -> Matches.amongRecords(List.of(host), query, providers.get(), index.closure())
-                                .matches()
+                        .filter(index -> Matches.matching(List.of(host), query, providers.get(), index.closure())
                                 .isEmpty())
                         .isPresent();
     }

@@ -10,7 +10,6 @@ import io.tagbahn.client.internal.inference.mirror.Inferred;
 import io.tagbahn.client.internal.inference.mirror.Lag;
 import io.tagbahn.client.internal.inference.mirror.NamespaceTags;
 import io.tagbahn.client.internal.inference.mirror.OntologySource;
-import io.tagbahn.client.internal.inference.mirror.ProviderRanking;
 import io.tagbahn.client.internal.inference.selectors.SavedRankings;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.LookupQuery;
@@ -26,6 +25,7 @@ import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.closure.TermClosure;
+import io.tagbahn.client.internal.inference.ranking.ProviderRanking;
 import io.tagbahn.semantics.internal.selection.Providers;
 import java.util.List;
 import java.util.Map;
@@ -105,13 +105,10 @@ public final class RegistryIndex {
                         tags.thread());
     }
 
-    private CompletableFuture<ProviderRanking> rankingOf(HostQuery query, Lag lag) {
+    private CompletableFuture<Optional<ProviderRanking>> rankingOf(HostQuery query, Lag lag) {
         return query instanceof SparqlSelector
-                ? infer(query, lag)
-                        .thenApply(found -> ProviderRanking.hasLimit(query)
-                                ? found.ranking().orElseThrow()
-                                : ProviderRanking.NONE)
-                : CompletableFuture.completedFuture(ProviderRanking.NONE);
+                ? infer(query, lag).thenApply(found -> found.ranking().filter(_ -> ProviderRanking.hasLimit(query)))
+                : CompletableFuture.completedFuture(Optional.empty());
     }
 
     private CompletableFuture<Inferred> infer(HostQuery query, Lag lag) {

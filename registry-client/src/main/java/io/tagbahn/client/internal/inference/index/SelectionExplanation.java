@@ -3,10 +3,7 @@ package io.tagbahn.client.internal.inference.index;
 
 import io.tagbahn.client.internal.inference.mirror.Matches;
 import io.tagbahn.client.internal.inference.mirror.NamespaceTags;
-import io.tagbahn.client.internal.inference.mirror.ProviderRanking;
-import io.tagbahn.client.internal.inference.mirror.ProviderRanking.Place;
 import io.tagbahn.client.internal.inference.mirror.ReasonerRuns;
-import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
@@ -15,6 +12,8 @@ import io.tagbahn.model.Statement;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.closure.TermClosure;
+import io.tagbahn.client.internal.inference.ranking.ProviderRanking;
+import io.tagbahn.client.internal.inference.ranking.RankedProvider;
 import io.tagbahn.semantics.internal.reasoning.ProviderFacts;
 import io.tagbahn.semantics.internal.rules.PredicateSet;
 import io.tagbahn.semantics.internal.selection.Providers;
@@ -24,11 +23,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Says why inference in the client selects the instances of a service, or does not. Confined to the thread of the tags. */
 record SelectionExplanation(
-        NamespaceTags tags, HostQuery query, Set<InstanceId> selected, Providers providers, ProviderRanking ranking) {
+        NamespaceTags tags,
+        HostQuery query,
+        Set<InstanceId> selected,
+        Providers providers,
+        Optional<ProviderRanking> ranking) {
 
     /** Asks the reasoner for all facts, and for those with the hosts' own predicates in case that is too much. */
     static void requestFacts(ReasonerRuns runs, HostQuery query, List<ListedInstance> hosts) {
@@ -44,7 +48,7 @@ record SelectionExplanation(
     /** Returns a sentence about each host. The facts follow once for all hosts that have the same tags. */
     List<String> of(List<ListedInstance> hosts) {
         TermClosure closure = tags.index().orElseThrow().closure();
-        Set<InstanceId> matching = SemanticAnswers.ids(Matches.amongRecords(hosts, query, providers, closure));
+        Set<InstanceId> matching = Matches.matching(hosts, query, providers, closure);
         PredicateSet queried =
                 tags.runs().graph().map(ReasonerRuns.Graph::queried).orElse(PredicateSet.ALL);
         List<String> lines = new ArrayList<>();
@@ -73,42 +77,45 @@ record SelectionExplanation(
     private String verdict(Instance host, Set<InstanceId> matching) {
         if (selected.contains(host.id())) {
             return "is selected"
-                    + placeOf(host, ranking.selected()).map(this::tiesOf).orElse("");
+                    + providerOf(host, ProviderRanking::selected)
+                            .map(this::tiesOf)
+                            .orElse("");
         } else if (!host.canTakeCalls()) {
             return "is not selected, and cannot take calls: its "
                     + (host.status() == InstanceStatus.UP ? "weight is 0" : "status is " + host.status());
         }
         return matching.contains(host.id())
                 ? "matches, but other providers fill the limit"
-                        + placeOf(host, ranking.backups()).map(this::asBackup).orElse("")
+                        + providerOf(host, ProviderRanking::backups)
+                                .map(this::asBackup)
+                                .orElse("")
                 : "does not match";
     }
 
-    private static Optional<Place> placeOf(Instance host, List<Place> places) {
-        return places.stream()
-                .filter(place -> place.matches().stream()
-                        .flatMap(match -> match.instances().stream())
-                        .anyMatch(each -> each.id().equals(host.id())))
+    private Optional<RankedProvider> providerOf(Instance host, Function<ProviderRanking, List<RankedProvider>> part) {
+        return ranking.map(part).orElse(List.of()).stream()
+                .filter(provider ->
+                        provider.hosts().stream().anyMatch(each -> each.id().equals(host.id())))
                 .findFirst();
     }
 
-    private String tiesOf(Place place) {
-        int versions = place.versions();
-        return selectedTie(place).map(other -> ", and ties with " + other).orElse("")
+    private String tiesOf(RankedProvider provider) {
+        int versions = provider.versions();
+        return selectedTie(provider).map(other -> ", and ties with " + other).orElse("")
                 + (versions > 1 ? "; " + versions + " versions of its provider tie and share the calls" : "");
     }
 
-    private String asBackup(Place place) {
-        return "; it is backup " + (ranking.backups().indexOf(place) + 1)
-                + selectedTie(place)
+    private String asBackup(RankedProvider provider) {
+        return "; it is backup " + (ranking.orElseThrow().backups().indexOf(provider) + 1)
+                + selectedTie(provider)
                         .map(other -> ", and ties with " + other + ", so --with-ties would select it")
                         .orElse("");
     }
 
-    private Optional<String> selectedTie(Place place) {
-        return ranking.selected().stream()
-                .filter(other -> other.rank() == place.rank() && !other.equals(place))
-                .map(Place::provider)
+    private Optional<String> selectedTie(RankedProvider provider) {
+        return ranking.orElseThrow().selected().stream()
+                .filter(other -> other.rank() == provider.rank() && !other.equals(provider))
+                .map(RankedProvider::name)
                 .findFirst();
     }
 }

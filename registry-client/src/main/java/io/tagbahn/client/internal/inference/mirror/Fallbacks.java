@@ -17,7 +17,6 @@ import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.internal.closure.TermClosure;
-import io.tagbahn.semantics.internal.selection.Providers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -120,8 +119,8 @@ public final class Fallbacks {
     public static Inferred rematch(Inferred empty, Inferred found, MatchQuery query, TermClosure closure) {
         Map<String, List<Instance>> hosts = new HashMap<>();
         found.examined().matches().forEach(match -> hosts.put(match.tag(), match.instances()));
-        SemanticAnswer own = Matches.among(
-                hosts, query, Providers.NONE, closure, found.examined().degradedReason());
+        SemanticAnswer own =
+                Matches.among(hosts, query, closure, found.examined().degradedReason());
         return combine(empty, new Inferred(own))
                 .withDiagnostic(
                         "in fallback namespaces, only the tags that the registry's own inference finds were examined;"

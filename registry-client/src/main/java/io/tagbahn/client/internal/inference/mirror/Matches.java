@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference.mirror;
 
-import io.tagbahn.client.ProviderRow;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Match;
@@ -17,8 +17,11 @@ import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.closure.TermClosure;
+import io.tagbahn.semantics.internal.local.PersistentMap;
 import io.tagbahn.semantics.internal.matching.MatchResult;
 import io.tagbahn.semantics.internal.matching.TagIndex;
+import io.tagbahn.client.internal.inference.ranking.HostJoin;
+import io.tagbahn.client.internal.inference.ranking.ProviderTags;
 import io.tagbahn.semantics.internal.selection.Providers;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,6 +29,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,37 +39,16 @@ import org.slf4j.LoggerFactory;
  * The best tags of one namespace that match a query. As in the registry, a tag without available instances does not count
  * toward the query's limit, so more tags than the limit may have to be examined.
  *
- * @param providers the result of a selector's query, or none for any other query
  * @param tagsMax how many tags were requested from the index
  */
-public record Matches(HostQuery query, Providers providers, MatchResult result, String ontologyVersion, int tagsMax) {
+public record Matches(MatchQuery query, MatchResult result, String ontologyVersion, int tagsMax) {
 
     private static final Logger log = LoggerFactory.getLogger(Matches.class);
 
     /** @throws InvalidArgument if the pattern is a short name that is unknown or ambiguous */
-    public static Matches of(TagIndex index, HostQuery query, Providers providers, int tagsMax) {
-        MatchResult result = query instanceof MatchQuery match
-                ? index.tryMatch(match, tagsMax, Integer.MAX_VALUE).orElseThrow()
-                : index.select(providers, tagsMax);
-        return new Matches(query, providers, result, index.closure().version(), tagsMax);
-    }
-
-    /** Returns how many tags to request first. */
-    public static int firstTagsMax(HostQuery query) {
-        return query instanceof SparqlSelector selector ? ProviderRanking.examinedFirst(selector) : tagLimit(query);
-    }
-
-    /** Returns the most tags in an answer. A selector has a {@link ProviderRanking} instead. */
-    public static int tagLimit(HostQuery query) {
-        return query instanceof MatchQuery match ? match.limit() : Integer.MAX_VALUE;
-    }
-
-    /** Returns the providers whose tags were examined. */
-    public Providers examined() {
-        List<Match> matches = result.matches();
-        return query instanceof SparqlSelector && matches.size() >= tagsMax
-                ? providers.first(matches.get(matches.size() - 1).distance())
-                : providers;
+    public static Matches of(TagIndex index, MatchQuery query, int tagsMax) {
+        MatchResult result = index.tryMatch(query, tagsMax, Integer.MAX_VALUE).orElseThrow();
+        return new Matches(query, result, index.closure().version(), tagsMax);
     }
 
     /** Parses entries of the registry for a {@link TagIndex}. */
@@ -86,16 +70,8 @@ public record Matches(HostQuery query, Providers providers, MatchResult result, 
 
     /** Answers a query from a few entries and their instances. */
     static SemanticAnswer among(
-            Map<String, List<Instance>> hosts,
-            HostQuery query,
-            Providers providers,
-            TermClosure closure,
-            DegradedReason reason) {
-        return of(
-                        TagIndex.of(closure, parse(hosts.keySet())),
-                        query,
-                        providers,
-                        Math.max(tagLimit(query), hosts.size()))
+            Map<String, List<Instance>> hosts, MatchQuery query, TermClosure closure, DegradedReason reason) {
+        return of(TagIndex.of(closure, parse(hosts.keySet())), query, Math.max(query.limit(), hosts.size()))
                 .answer(new TagPeers(hosts, false), reason);
     }
 
@@ -108,26 +84,21 @@ public record Matches(HostQuery query, Providers providers, MatchResult result, 
         List<SemanticMatch> matches = new ArrayList<>();
         for (Match match : result.matches()) {
             List<Instance> instances = hosts.instances().getOrDefault(match.tag(), List.of()).stream()
-                    .filter(instance ->
-                            result.admits(match, instance) && providers.admits(match.distance() - 1, instance))
+                    .filter(instance -> result.admits(match, instance))
                     .toList();
             if (!instances.isEmpty()) {
-                ProviderRow row = query instanceof SparqlSelector selector
-                        ? ProviderRow.of(providers.rowAt(match.distance() - 1, selector), selector)
-                        : ProviderRow.NONE;
                 matches.add(new SemanticMatch(
-                        match.tag(), match.degree(), match.distance(), match.explanation(), instances, row));
+                        match.tag(), match.degree(), match.distance(), match.explanation(), instances));
             }
         }
-        return answer(SemanticAnswers.limit(matches, tagLimit(query)), catalogReason.worst(hosts.degradedReason()));
+        return answer(SemanticAnswers.limit(matches, query.limit()), catalogReason.worst(hosts.degradedReason()));
     }
 
     /** Returns an answer with the given matches, and with the diagnostics of this result. */
     public SemanticAnswer answer(List<SemanticMatch> matches, DegradedReason reason) {
         SemanticAnswer answer =
                 new SemanticAnswer(matches, ontologyVersion, reason, result.diagnostics(), Freshness.NOW);
-        Optional<String> cutOff =
-                query instanceof MatchQuery match ? match.limitDiagnostic(matches.size()) : Optional.empty();
+        Optional<String> cutOff = query.limitDiagnostic(matches.size());
         return cutOff.map(text -> SemanticAnswers.withDiagnostic(answer, text)).orElse(answer);
     }
 
@@ -138,26 +109,44 @@ public record Matches(HostQuery query, Providers providers, MatchResult result, 
 
     /** Returns whether an answer needs tags that were not examined, because it has room or no confirmed host that can take calls. */
     public boolean isTooNarrowFor(SemanticAnswer answer) {
-        if (query instanceof SparqlSelector selector) {
-            return result.matches().size() >= tagsMax
-                    && !ProviderRanking.of(selector, providers, answer.matches())
-                            .isFilled();
-        }
         return result.matches().size() == tagsMax
-                && (answer.matches().size() < tagLimit(query)
+                && (answer.matches().size() < query.limit()
                         || answer.matches().stream().noneMatch(SemanticAnswers::isConfirmed));
     }
 
     /** Answers a query from the records of some hosts alone. */
-    public static SemanticAnswer amongRecords(
+    public static SemanticAnswer amongRecords(Collection<ListedInstance> hosts, MatchQuery query, TermClosure closure) {
+        return among(byEntry(hosts), query, closure, DegradedReason.NONE);
+    }
+
+    /**
+     * Returns those of some hosts that a query matches, whatever its limit.
+     *
+     * @param providers the result of a selector's query
+     */
+    public static Set<InstanceId> matching(
             Collection<ListedInstance> hosts, HostQuery query, Providers providers, TermClosure closure) {
+        if (!(query instanceof SparqlSelector selector)) {
+            return SemanticAnswers.ids(amongRecords(hosts, (MatchQuery) query, closure));
+        }
+        Map<String, List<Instance>> byEntry = byEntry(hosts);
+        ProviderTags tags = new ProviderTags(TagIndex.of(closure, parse(byEntry.keySet())), PersistentMap.empty());
+        return new HostJoin(selector, providers, tags, (tag, _) -> byEntry.getOrDefault(tag, List.of()))
+                .first(Integer.MAX_VALUE).stream()
+                        .flatMap(provider -> provider.hosts().stream())
+                        .map(Instance::id)
+                        .collect(Collectors.toSet());
+    }
+
+    /** Groups hosts by their service names and their tags. */
+    public static Map<String, List<Instance>> byEntry(Collection<ListedInstance> hosts) {
         Map<String, List<Instance>> byEntry = new HashMap<>();
         for (ListedInstance host : hosts) {
             entriesOf(host)
                     .forEach(entry -> byEntry.computeIfAbsent(entry, first -> new ArrayList<>())
                             .add(host.instance()));
         }
-        return among(byEntry, query, providers, closure, DegradedReason.NONE);
+        return byEntry;
     }
 
     /** Returns a host's service name and its tags. */

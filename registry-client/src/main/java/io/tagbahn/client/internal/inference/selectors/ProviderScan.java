@@ -1,25 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference.selectors;
 
-import io.tagbahn.client.ProviderRow;
-import io.tagbahn.client.SemanticAnswer;
-import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.internal.inference.mirror.Consulted;
 import io.tagbahn.client.internal.inference.mirror.Inferred;
 import io.tagbahn.client.internal.inference.mirror.Lag;
 import io.tagbahn.client.internal.inference.mirror.NamespaceTags;
-import io.tagbahn.client.internal.inference.mirror.ProviderRanking;
-import io.tagbahn.client.internal.transport.SemanticAnswers;
+import io.tagbahn.model.Availability;
 import io.tagbahn.model.DegradedReason;
-import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Instance;
-import io.tagbahn.model.Match;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.client.internal.inference.ranking.HostJoin;
+import io.tagbahn.client.internal.inference.ranking.ProviderRanking;
+import io.tagbahn.client.internal.inference.ranking.ProviderTags;
+import io.tagbahn.client.internal.inference.ranking.RankedProvider;
+import io.tagbahn.client.internal.inference.ranking.Selection;
+import io.tagbahn.client.internal.inference.ranking.TaggedHosts;
 import io.tagbahn.semantics.internal.selection.Providers;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -27,10 +26,11 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Joins the providers that a query has found with their hosts, best first, until the ranking is filled. Used by one thread. */
-public final class ProviderScan {
-
-    private static final int WIDENING = 4;
+/**
+ * Feeds a selection with the hosts that a copy knows, and notes how fresh those are and which are missing. Used by one
+ * thread.
+ */
+public final class ProviderScan implements TaggedHosts {
 
     /** How long an answer waits for the next graph, if a provider has changed before its hosts were fetched. */
     private static final Duration NEXT_GRAPH_WAIT = Duration.ofSeconds(2);
@@ -42,11 +42,9 @@ public final class ProviderScan {
     private final Function<String, ProviderState.Hosts> hostsOf;
     private final Lag lag;
     private final long nowNanos;
-    private final Set<String> examined = new HashSet<>();
-    private final Set<String> taken = new HashSet<>();
-    private final List<ProviderRanking.Version> versions = new ArrayList<>();
-    private final List<SemanticMatch> matches = new ArrayList<>();
-    private ProviderRanking ranking = ProviderRanking.NONE;
+    private final Set<String> examined = HashSet.newHashSet(32);
+    private final Set<String> lostTags = new HashSet<>();
+    private final ProviderRanking ranking;
     private DegradedReason reason = DegradedReason.NONE;
     private Optional<RegistryException> notReady = Optional.empty();
     private boolean hasUnknownTags;
@@ -70,47 +68,21 @@ public final class ProviderScan {
         this.hostsOf = hostsOf;
         this.lag = lag;
         this.nowNanos = source.client().nanos().getAsLong();
-        int position = 0;
-        for (long end = ProviderRanking.examinedFirst(selector);
-                position < providers.iris().size() && !ranking.isFilled() && !hasUnknownTags;
-                end *= WIDENING) {
-            while (position < Math.min(end, providers.iris().size())) {
-                examine(position++);
-            }
-            ranking = ProviderRanking.of(selector, versions);
-        }
+        this.ranking = Selection.rank(new HostJoin(selector, providers, tags, this));
     }
 
-    private void examine(int position) {
-        ProviderTags.Selected selected = tags.of(providers.iris().get(position));
-        int rank = providers.ranks().get(position);
-        boolean isGroup = providers.groups().containsKey(position);
-        ProviderRow row = ProviderRow.of(providers.rowAt(position, selector), selector);
-        List<SemanticMatch> found = new ArrayList<>(2);
-        for (Match match : selected.tags().matches()) {
-            // Each group of a provider's hosts has the same tags.
-            List<Instance> hosts = taken.contains(match.tag()) ? List.of() : read(match.tag(), rank);
-            if (!isGroup) {
-                taken.add(match.tag());
-            }
-            if (isGroup || !selected.tags().serviceNames().isEmpty()) {
-                hosts = hosts.stream()
-                        .filter(host -> selected.tags().admits(match, host) && providers.admits(position, host))
-                        .toList();
-            }
-            if (!hosts.isEmpty()) {
-                found.add(new SemanticMatch(match.tag(), match.degree(), versions.size(), List.of(), hosts, row));
-            }
-        }
-        if (!found.isEmpty()) {
-            boolean isLost =
-                    found.stream().allMatch(match -> hostsOf.apply(match.tag()).status() == ProviderState.Status.LOST);
-            versions.add(new ProviderRanking.Version(rank, selected.provider(), found, isLost));
-            matches.addAll(found);
-        }
+    @Override
+    public boolean isLost(String tag) {
+        return lostTags.contains(tag);
     }
 
-    private List<Instance> read(String tag, int rank) {
+    @Override
+    public boolean mustFetch() {
+        return hasUnknownTags;
+    }
+
+    @Override
+    public List<Instance> hostsOf(String tag, int rank) {
         ProviderState.Hosts hosts = hostsOf.apply(tag);
         if (hosts.status() == ProviderState.Status.UNKNOWN
                 && lag.registryFailure().isPresent()) {
@@ -139,6 +111,9 @@ public final class ProviderScan {
             case RETAINED, LOST -> {
                 lag.isStaleSince(hosts.sinceNanos());
                 reason = reason.worst(DegradedReason.INCOMPLETE);
+                if (hosts.status() == ProviderState.Status.LOST) {
+                    lostTags.add(tag);
+                }
             }
             case CURRENT -> {}
         }
@@ -170,7 +145,7 @@ public final class ProviderScan {
 
     /** Returns whether a provider whose hosts are on their way could be among the selected ones. */
     boolean isUndecided() {
-        List<ProviderRanking.Place> selected = ranking.selected();
+        List<RankedProvider> selected = ranking.selected();
         return lacksHosts()
                 && selector.limit() > 0
                 && (selected.size() < selector.limit()
@@ -179,21 +154,16 @@ public final class ProviderScan {
     }
 
     boolean canTakeCalls() {
-        return matches.stream().anyMatch(SemanticAnswers::canTakeCalls);
+        return ranking.examined().stream()
+                .anyMatch(provider -> provider.availability().isBetterThan(Availability.NO_CALLS));
     }
 
     /** @throws RegistryException if providers match, but none has a known host because the registry is failing */
     public Inferred result(DegradedReason catalogReason) {
-        if (matches.isEmpty() && hasFailedWatches) {
+        if (ranking.examined().isEmpty() && hasFailedWatches) {
             throw lag.registryFailure().or(() -> notReady).orElseThrow();
         }
         lag.consulted(new Consulted(source, providers, examined.size(), tags.descriptions()));
-        SemanticAnswer answer = new SemanticAnswer(
-                matches,
-                tags.index().closure().version(),
-                reason.worst(catalogReason),
-                tags.index().diagnose(providers, !examined.isEmpty()),
-                Freshness.NOW);
-        return new Inferred(answer, Optional.of(ranking));
+        return Inferred.of(ranking, tags.index().closure().version(), reason.worst(catalogReason));
     }
 }

@@ -8,6 +8,7 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.local.PersistentMap;
+import io.tagbahn.client.internal.inference.ranking.ProviderTags;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;

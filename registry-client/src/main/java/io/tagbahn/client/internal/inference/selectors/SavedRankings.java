@@ -6,15 +6,16 @@ import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.internal.hosts.Ranking;
 import io.tagbahn.client.internal.inference.mirror.Inferred;
-import io.tagbahn.client.internal.inference.mirror.ProviderRanking;
-import io.tagbahn.client.internal.inference.mirror.ProviderRanking.Place;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.watches.ClientContext;
+import io.tagbahn.model.Degree;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.client.internal.inference.ranking.ProviderRanking;
+import io.tagbahn.client.internal.inference.ranking.RankedProvider;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,18 +41,14 @@ public final class SavedRankings {
         if (!ProviderRanking.hasLimit(selector) || client.config().kept().file().isEmpty()) {
             return;
         }
-        List<List<Place>> tiers = found.ranking().orElseThrow().tiers(selector);
+        List<List<RankedProvider>> tiers = found.ranking().orElseThrow().tiers();
         List<SemanticMatch> matches = new ArrayList<>();
         for (int tier = 0; tier < tiers.size(); tier++) {
-            for (Place place : tiers.get(tier)) {
-                for (SemanticMatch match : place.matches()) {
+            for (RankedProvider provider : tiers.get(tier)) {
+                for (RankedProvider.Offer offer : provider.offers()) {
+                    ProviderRow row = ProviderRow.of(offer.row(), selector);
                     matches.add(new SemanticMatch(
-                            match.tag(),
-                            match.degree(),
-                            tier,
-                            List.of(place.provider()),
-                            match.instances(),
-                            match.row()));
+                            offer.tag(), Degree.EXACT, tier, List.of(provider.name()), offer.hosts(), row));
                 }
             }
         }

@@ -17,6 +17,8 @@ import io.tagbahn.model.Match;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.local.PersistentMap;
 import io.tagbahn.semantics.internal.matching.TagIndex;
+import io.tagbahn.client.internal.inference.ranking.FactHosts;
+import io.tagbahn.client.internal.inference.ranking.ProviderTags;
 import io.tagbahn.semantics.internal.selection.Disputes;
 import java.time.Duration;
 import java.util.Collection;
@@ -41,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 public final class StatePublisher {
 
     /** If a query has more candidates or they have more tags, hosts are fetched on demand. */
-    static final int CANDIDATES_MAX = 1_000;
+    static final int CANDIDATES_MAX = FactHosts.CANDIDATES_MAX;
 
     private static final int CANDIDATE_TAGS_MAX = 20_000;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.client.internal.inference.selectors;
+package io.tagbahn.client.internal.inference.ranking;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -23,13 +23,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The tags whose hosts show who has made the plain statements that a selector reads, and which rivals are drained. An index fetches them together with its matches,
- * and a copy watches them together with its candidates. Immutable.
+ * The tags whose hosts a selector needs before its query runs. They show who has made the plain statements that the
+ * query reads, and which of the providers that it compares are drained. Immutable.
  *
  * @param providers the tags of each provider whose hosts may have made one of the statements
  * @param compared the descriptions and statements by which the selector compares providers
  */
 public record FactHosts(Set<String> statements, Map<String, MatchResult> providers, Set<String> compared) {
+
+    /** The most providers whose hosts are read because some value of a selector could select them. */
+    public static final int CANDIDATES_MAX = 1_000;
 
     private static final FactHosts NONE = new FactHosts(Set.of(), Map.of(), Set.of());
 
@@ -40,7 +43,7 @@ public record FactHosts(Set<String> statements, Map<String, MatchResult> provide
         }
         Set<String> providers = new HashSet<>(disputable.providers());
         if (!disputable.resources().isEmpty()) {
-            providers.addAll(graph.candidates(selector, tags.descriptions().values(), StatePublisher.CANDIDATES_MAX)
+            providers.addAll(graph.candidates(selector, tags.descriptions().values(), CANDIDATES_MAX)
                     .orElseGet(() -> Set.copyOf(disputable.resources())));
         }
         return new FactHosts(
@@ -64,8 +67,15 @@ public record FactHosts(Set<String> statements, Map<String, MatchResult> provide
                         .map(Match::tag));
     }
 
+    /** Finds the hosts that disagree, given the hosts of all {@link #tags}. */
+    public Disputes disputes(FactGraph graph, Map<String, List<Instance>> hosts) {
+        return isEmpty()
+                ? Disputes.NONE
+                : disputes(List.of(this), graph, tag -> Optional.of(hosts.getOrDefault(tag, List.of())), Set.of());
+    }
+
     /**
-     * Finds the hosts that disagree. A statement whose hosts are unknown counts for all.
+     * Finds the hosts that disagree for several selectors. A statement whose hosts are unknown counts for all.
      *
      * @param hostsOf returns empty if the registry has not responded
      * @param leaving the hosts that are still listed only until the answers no longer need them
