@@ -204,12 +204,13 @@ final class DependencyDirectionRules {
     @ArchTest
     static final ArchRule clientInferenceDependsDownwards = downwards(
             "io.tagbahn.client.internal.inference",
-            List.of(Set.of("copy", "index"), Set.of("selectors", "reports"), Set.of("mirror"), Set.of("ranking")));
+            List.of(Set.of("copy", "index"), Set.of("selectors", "reports"), Set.of("mirror")));
 
     @ArchTest
     static final ArchRule semanticsEngineDependsDownwards = downwards(
             "io.tagbahn.semantics.internal",
             List.of(
+                    Set.of("ranking"),
                     Set.of("matching", "impact"),
                     Set.of("reasoning", "parsing"),
                     Set.of("selection"),

@@ -6,6 +6,7 @@
  * it:
  *
  * <ol>
+ *   <li>{@code ranking} has the steps of a selection, from the hosts and a selector to the ranked providers.
  *   <li>{@code matching} finds the tags that match a query. {@code impact} finds what a change would do to the callers'
  *       selections.
  *   <li>{@code reasoning} runs Jena's reasoners. {@code parsing} reads documents.

@@ -25,7 +25,7 @@ import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.closure.TermClosure;
-import io.tagbahn.client.internal.inference.ranking.ProviderRanking;
+import io.tagbahn.semantics.internal.ranking.ProviderRanking;
 import io.tagbahn.semantics.internal.selection.Providers;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.local.PersistentMap;
-import io.tagbahn.client.internal.inference.ranking.ProviderTags;
+import io.tagbahn.semantics.internal.ranking.ProviderTags;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;

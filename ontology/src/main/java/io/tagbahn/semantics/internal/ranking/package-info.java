@@ -7,6 +7,6 @@
  * {@code HostJoin} finds the hosts of each provider through its {@code ProviderTags}.
  */
 @NullMarked
-package io.tagbahn.client.internal.inference.ranking;
+package io.tagbahn.semantics.internal.ranking;
 
 import org.jspecify.annotations.NullMarked;

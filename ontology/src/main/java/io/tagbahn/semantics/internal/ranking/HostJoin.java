@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.client.internal.inference.ranking;
+package io.tagbahn.semantics.internal.ranking;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Match;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.client.internal.inference.ranking.RankedProvider.Offer;
+import io.tagbahn.semantics.internal.ranking.RankedProvider.Offer;
 import io.tagbahn.semantics.internal.selection.Providers;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.client.internal.inference.ranking;
+package io.tagbahn.semantics.internal.ranking;
 
 import io.tagbahn.model.Availability;
 import io.tagbahn.model.Instance;
