@@ -93,10 +93,17 @@ final class SparqlOptionTest {
                         "10.0.0.8:8080 is selected",
                         "stated: :acme-pay :settlementDays \"1\"",
                         "concluded: :acme-pay a :payment",
-                        "10.0.0.9:8080 does not match",
+                        "10.0.0.9:8080 fails FILTER (?d <= ?days) with ?d = 5\n",
                         "stated: :acme-pay :settlementDays \"5\"")
                 .doesNotContain("~d");
         assertThat(discover(CHEAPEST + "--bind days=5 --why acme").out()).contains("2 versions of its provider tie");
+    }
+
+    @Test
+    void emptyResultNamesTheConditionThatRemovesTheLastProviders() {
+        assertThat(discover(CHEAPEST + "--bind days=0").err())
+                .contains("no provider is left after FILTER (?d <= ?days)\n");
+        assertThat(discover(CHEAPEST + "--bind days=2").err()).doesNotContain("is left");
     }
 
     @Test
@@ -113,17 +120,19 @@ final class SparqlOptionTest {
         String options = "--why carriers --sparql "
                 + Files.writeString(
                         folder.resolve("postage.rq"),
-                        "SELECT ?provider { ?provider <" + NS + "postage> ?postage } ORDER BY ?postage LIMIT 1");
+                        "SELECT ?provider ?postage { ?provider <" + NS
+                                + "postage> ?postage } ORDER BY ?postage LIMIT 1");
 
         assertThat(discover(options).out())
                 .contains(
                         "10.0.0.2:8080 is selected; 2 versions of its provider tie",
                         "it is backup 1, and ties with " + NS + "air, so --with-ties would select it",
-                        "10.0.0.4:8080 matches, but other providers fill the limit; it is backup 2\n");
+                        "10.0.0.4:8080 matches at rank 2 with ?postage = 2,"
+                                + " but other providers fill the limit; it is backup 2\n");
         assertThat(discover(options + " --with-ties").out())
                 .contains(
                         "10.0.0.3:8080 is selected, and ties with " + NS + "air",
-                        "10.0.0.4:8080 matches, but other providers fill the limit; it is backup 1\n");
+                        "?postage = 2, but other providers fill the limit; it is backup 1\n");
         assertThat(discover("--concept payment --with-ties").err()).contains("--with-ties needs --sparql");
     }
 

@@ -273,7 +273,7 @@ public final class DiscoverCommand implements Callable<Integer> {
             SemanticIndex index =
                     localIndex(client, documents, Optional.of(reasoning)).orElseThrow();
             DiscoveryReport found = ordered(SemanticReport.of(index, selector), client, here);
-            Optional<String> hint = Optional.of("--why SERVICE shows what the reasoner knows about a service")
+            Optional<String> hint = Optional.of("--why SERVICE says which condition a service fails")
                     .filter(text -> found.count() == 0 && !why.isGiven());
             return print(found, why.explain(client, index, selector, found, terms), hint, terms);
         }

@@ -2,13 +2,16 @@
 package io.tagbahn.semantics.internal.ranking;
 
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Match;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.ranking.RankedProvider.Offer;
 import io.tagbahn.semantics.internal.selection.Providers;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Joins the providers that a query has found with their hosts, best first and on demand. Used by one thread. */
@@ -38,11 +41,20 @@ public final class HostJoin {
     }
 
     /** Returns those of the first providers that have hosts. Each version of a provider has an entry of its own. */
-    public List<RankedProvider> first(long count) {
+    List<RankedProvider> first(long count) {
         while (next < Math.min(count, providers.iris().size())) {
             join(next++);
         }
         return joined;
+    }
+
+    /** Joins all providers, and returns the best one of each host. */
+    public Map<InstanceId, RankedProvider> byHost() {
+        Map<InstanceId, RankedProvider> byHost = new HashMap<>();
+        for (RankedProvider provider : first(Integer.MAX_VALUE)) {
+            provider.hosts().forEach(host -> byHost.putIfAbsent(host.id(), provider));
+        }
+        return byHost;
     }
 
     boolean canContinue() {

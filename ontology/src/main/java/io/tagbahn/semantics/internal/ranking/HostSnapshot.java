@@ -2,6 +2,7 @@
 package io.tagbahn.semantics.internal.ranking;
 
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.limits.MemoryBudget;

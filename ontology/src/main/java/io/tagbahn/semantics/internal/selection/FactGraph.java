@@ -18,6 +18,7 @@ import io.tagbahn.semantics.internal.local.TransitiveGraph;
 import io.tagbahn.semantics.internal.local.TripleCounts;
 import io.tagbahn.semantics.internal.query.ProviderQuery;
 import io.tagbahn.semantics.internal.query.QueriedGraph;
+import io.tagbahn.semantics.internal.query.Rejection;
 import io.tagbahn.semantics.internal.query.StoredRows;
 import io.tagbahn.semantics.internal.sparql.Budget;
 import io.tagbahn.semantics.internal.sparql.FirstRow;
@@ -29,6 +30,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -259,6 +261,25 @@ public final class FactGraph {
         }
         checks.ofKinds(selector, values, viewsFor(selector).views(), warnings::add);
         return providersOf(found, viewsFor(selector), warnings, findings);
+    }
+
+    /**
+     * Says why providers have no row. It runs the query once for each of its conditions, all within one budget.
+     *
+     * @throws InvalidArgument if that exceeds the budget
+     */
+    public Rejections explain(SparqlSelector selector, Budget budget) {
+        Binding values = valuesOf(selector);
+        Rejection.All found = budget.enforceIsolatingRows(
+                () -> Rejection.find(selector, queriedBy(selector), checks.kinds(), values, budget));
+        Map<Node, FirstRow> positions = new LinkedHashMap<>();
+        found.byProvider().keySet().forEach(each -> positions.put(each, new FirstRow(positions.size(), List.of())));
+        TermChecks.Findings none = new TermChecks.Findings(List.of(), Map.of(), Map.of());
+        return new Rejections(
+                providersOf(positions, viewsFor(selector), new ArrayList<>(), none),
+                List.copyOf(found.byProvider().values()),
+                found.ofOthers(),
+                found.lastCondition());
     }
 
     /** @throws InvalidArgument if a negation has a term that is probably misspelled, so that it would exclude nobody */

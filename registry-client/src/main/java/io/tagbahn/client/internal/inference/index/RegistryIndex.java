@@ -4,7 +4,6 @@ package io.tagbahn.client.internal.inference.index;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
 import io.tagbahn.client.internal.inference.mirror.CatalogMirror;
-import io.tagbahn.client.internal.inference.mirror.Consulted;
 import io.tagbahn.client.internal.inference.mirror.Fallbacks;
 import io.tagbahn.client.internal.inference.mirror.Inferred;
 import io.tagbahn.client.internal.inference.mirror.Lag;
@@ -25,8 +24,6 @@ import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.closure.TermClosure;
-import io.tagbahn.semantics.internal.ranking.ProviderRanking;
-import io.tagbahn.semantics.internal.selection.Providers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,30 +82,15 @@ public final class RegistryIndex {
     public CompletableFuture<List<String>> explain(
             HostQuery query, Set<InstanceId> selected, List<ListedInstance> hosts) {
         NamespaceTags tags = own.tags();
+        SelectionExplanation explanation = new SelectionExplanation(tags, query, selected, hosts);
         Lag lag = new Lag();
-        return CompletableFuture.runAsync(
-                        () -> SelectionExplanation.requestFacts(tags.runs(), query, hosts), tags.thread())
+        return CompletableFuture.runAsync(explanation::requestFacts, tags.thread())
                 .thenComposeAsync(done -> tags.runs().awaitAll(), tags.thread())
-                .thenCompose(done -> rankingOf(query, lag))
-                .thenApplyAsync(
-                        ranking -> {
-                            tags.runs().failure().ifPresent(failure -> {
-                                throw failure;
-                            });
-                            Providers providers = lag.consulted().stream()
-                                    .filter(found -> found.source().equals(tags))
-                                    .map(Consulted::providers)
-                                    .findFirst()
-                                    .orElse(Providers.NONE);
-                            return new SelectionExplanation(tags, query, selected, providers, ranking).of(hosts);
-                        },
-                        tags.thread());
-    }
-
-    private CompletableFuture<Optional<ProviderRanking>> rankingOf(HostQuery query, Lag lag) {
-        return query instanceof SparqlSelector
-                ? infer(query, lag).thenApply(found -> found.ranking().filter(_ -> ProviderRanking.hasLimit(query)))
-                : CompletableFuture.completedFuture(Optional.empty());
+                .thenCompose(done -> query instanceof SparqlSelector selector
+                        ? infer(query, lag)
+                                .thenComposeAsync(found -> explanation.judge(selector, found, lag), tags.thread())
+                        : CompletableFuture.completedFuture(null))
+                .thenApplyAsync(done -> explanation.lines(), tags.thread());
     }
 
     private CompletableFuture<Inferred> infer(HostQuery query, Lag lag) {

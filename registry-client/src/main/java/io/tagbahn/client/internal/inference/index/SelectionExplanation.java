@@ -1,80 +1,168 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference.index;
 
+import io.tagbahn.client.internal.inference.mirror.Inferred;
+import io.tagbahn.client.internal.inference.mirror.Lag;
 import io.tagbahn.client.internal.inference.mirror.Matches;
 import io.tagbahn.client.internal.inference.mirror.NamespaceTags;
+import io.tagbahn.client.internal.inference.mirror.QueryQueue.Urgency;
 import io.tagbahn.client.internal.inference.mirror.ReasonerRuns;
+import io.tagbahn.client.internal.inference.mirror.SelectorRuns;
+import io.tagbahn.client.internal.inference.mirror.TagHosts;
+import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.QueryDeadline;
+import io.tagbahn.client.internal.transport.SemanticAnswers;
+import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Statement;
 import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.semantics.internal.axioms.TagTriples;
 import io.tagbahn.semantics.internal.closure.TermClosure;
+import io.tagbahn.semantics.internal.query.ProviderQuery;
+import io.tagbahn.semantics.internal.ranking.FactHosts;
 import io.tagbahn.semantics.internal.ranking.ProviderRanking;
+import io.tagbahn.semantics.internal.ranking.ProviderTags;
 import io.tagbahn.semantics.internal.ranking.RankedProvider;
 import io.tagbahn.semantics.internal.reasoning.ProviderFacts;
 import io.tagbahn.semantics.internal.rules.PredicateSet;
-import io.tagbahn.semantics.internal.selection.Providers;
+import io.tagbahn.semantics.internal.selection.FactGraph;
+import io.tagbahn.semantics.internal.selection.Rejections;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Says why inference in the client selects the instances of a service, or does not. Confined to the thread of the tags. */
-record SelectionExplanation(
-        NamespaceTags tags,
-        HostQuery query,
-        Set<InstanceId> selected,
-        Providers providers,
-        Optional<ProviderRanking> ranking) {
+/**
+ * Says why inference in the client selects some hosts, or does not. Each of its three steps runs on the thread of the
+ * tags, after the one before has completed.
+ */
+final class SelectionExplanation {
+
+    private final NamespaceTags tags;
+    private final HostQuery query;
+    private final Set<InstanceId> selected;
+    private final List<ListedInstance> hosts;
+    private final List<String> lines = new ArrayList<>();
+
+    /** The provider of each host that a selector matches. */
+    private Map<InstanceId, RankedProvider> matched = Map.of();
+
+    /** Present for a selector with a limit. */
+    private Optional<ProviderRanking> ranking = Optional.empty();
+
+    /** Present for a selector, unless finding them has failed. */
+    private Optional<Rejections> rejections = Optional.empty();
+
+    SelectionExplanation(NamespaceTags tags, HostQuery query, Set<InstanceId> selected, List<ListedInstance> hosts) {
+        this.tags = tags;
+        this.query = query;
+        this.selected = selected;
+        this.hosts = hosts;
+    }
 
     /** Asks the reasoner for all facts, and for those with the hosts' own predicates in case that is too much. */
-    static void requestFacts(ReasonerRuns runs, HostQuery query, List<ListedInstance> hosts) {
+    void requestFacts() {
+        if (hosts.isEmpty()) {
+            return;
+        }
         PredicateSet own = PredicateSet.of(hosts.stream()
                 .flatMap(host -> Matches.parse(host.tags()).stream())
                 .filter(Statement.class::isInstance)
                 .map(tag -> ((Statement) tag).predicate().value())
                 .toList());
-        runs.keepGraph(query instanceof SparqlSelector selector ? own.union(selector.predicates()) : own);
-        runs.keepGraph(PredicateSet.ALL);
+        tags.runs().keepGraph(query instanceof SparqlSelector selector ? own.union(selector.predicates()) : own);
+        tags.runs().keepGraph(PredicateSet.ALL);
+    }
+
+    /** Notes the result of a selector's lookup, and finds out why the other providers are missing from it. */
+    CompletableFuture<Void> judge(SparqlSelector selector, Inferred found, Lag lag) {
+        ranking = found.ranking().filter(_ -> ProviderRanking.hasLimit(selector));
+        lag.consulted().stream()
+                .filter(consulted -> consulted.source().equals(tags))
+                .forEach(own -> matched = Matches.providersOf(hosts, selector, own.providers(), closure()));
+        FactGraph graph = tags.runs().graph().map(ReasonerRuns.Graph::facts).orElse(null);
+        if (graph == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        ClientContext client = tags.client();
+        SelectorRuns runs = tags.selectors();
+        FactHosts facts = FactHosts.of(
+                selector,
+                graph,
+                new ProviderTags(tags.indexOfGraph(), tags.runs().descriptions()));
+        return new TagHosts(
+                        client,
+                        new QueryDeadline(client.nanos(), client.config().inference()))
+                .fetch(facts.tags().distinct().toList())
+                .thenCompose(peers -> runs.queue()
+                        .submit(
+                                selector.text(),
+                                Urgency.AWAITED,
+                                () -> graph.with(facts.disputes(graph, peers.instances()))
+                                        .explain(
+                                                selector.at(client.clock()),
+                                                runs.budget(
+                                                        selector, client.nanos().getAsLong(), graph.limits()))))
+                .thenAccept(all -> rejections = Optional.of(all))
+                .exceptionally(error -> {
+                    lines.add("the conditions of the query could not be tested singly: "
+                            + Failures.of(error).getMessage());
+                    return null;
+                });
     }
 
     /** Returns a sentence about each host. The facts follow once for all hosts that have the same tags. */
-    List<String> of(List<ListedInstance> hosts) {
-        TermClosure closure = tags.index().orElseThrow().closure();
-        Set<InstanceId> matching = Matches.matching(hosts, query, providers, closure);
-        PredicateSet queried =
-                tags.runs().graph().map(ReasonerRuns.Graph::queried).orElse(PredicateSet.ALL);
-        List<String> lines = new ArrayList<>();
+    List<String> lines() {
+        tags.runs().failure().ifPresent(failure -> {
+            throw failure;
+        });
+        rejections.flatMap(Rejections::lastCondition).ifPresent(last -> lines.add("no provider is left after " + last));
+        Set<InstanceId> matching = query instanceof MatchQuery match
+                ? SemanticAnswers.ids(Matches.amongRecords(hosts, match, closure()))
+                : matched.keySet();
+        Map<InstanceId, RankedProvider> rejected = rejections
+                .map(all -> Matches.providersOf(hosts, (SparqlSelector) query, all.providers(), closure()))
+                .orElse(Map.of());
+        Optional<ReasonerRuns.Graph> graph = tags.runs().graph();
+        PredicateSet queried = graph.map(ReasonerRuns.Graph::queried).orElse(PredicateSet.ALL);
         hosts.stream()
                 .sorted(Comparator.comparing(host -> host.instance().id()))
                 .collect(
                         Collectors.groupingBy(host -> Set.copyOf(host.tags()), LinkedHashMap::new, Collectors.toList()))
                 .forEach((entries, replicas) -> {
-                    replicas.forEach(
-                            host -> lines.add(host.instance().id() + " " + verdict(host.instance(), matching)));
+                    replicas.forEach(host ->
+                            lines.add(host.instance().id() + " " + verdict(host.instance(), matching, rejected)));
                     ProviderFacts.of(
-                                    replicas.get(0).instance().serviceName(),
+                                    replicas.getFirst().instance().serviceName(),
                                     Matches.parse(entries),
-                                    closure,
-                                    tags.runs().graph().map(ReasonerRuns.Graph::facts),
+                                    closure(),
+                                    graph.map(ReasonerRuns.Graph::facts),
                                     queried)
                             .forEach(fact -> lines.add("  " + fact));
                 });
-        if (!queried.isAll()) {
-            lines.add(
-                    "the reasoner has no room for all facts, so those that other hosts state about these providers may be missing");
+        if (!queried.isAll() && !hosts.isEmpty()) {
+            lines.add("the reasoner has no room for all facts, so those that other hosts state about these providers"
+                    + " may be missing");
         }
         return lines;
     }
 
-    private String verdict(Instance host, Set<InstanceId> matching) {
+    private TermClosure closure() {
+        return tags.index().orElseThrow().closure();
+    }
+
+    private String verdict(Instance host, Set<InstanceId> matching, Map<InstanceId, RankedProvider> rejected) {
         if (selected.contains(host.id())) {
             return "is selected"
                     + providerOf(host, ProviderRanking::selected)
@@ -83,13 +171,42 @@ record SelectionExplanation(
         } else if (!host.canTakeCalls()) {
             return "is not selected, and cannot take calls: its "
                     + (host.status() == InstanceStatus.UP ? "weight is 0" : "status is " + host.status());
+        } else if (matching.contains(host.id())) {
+            return "matches"
+                    + Optional.ofNullable(matched.get(host.id()))
+                            .map(this::rankAndRow)
+                            .orElse("")
+                    + ", but other providers fill the limit"
+                    + providerOf(host, ProviderRanking::backups)
+                            .map(this::asBackup)
+                            .orElse("");
         }
-        return matching.contains(host.id())
-                ? "matches, but other providers fill the limit"
-                        + providerOf(host, ProviderRanking::backups)
-                                .map(this::asBackup)
-                                .orElse("")
-                : "does not match";
+        RankedProvider provider = rejected.get(host.id());
+        return rejections
+                .map(all -> provider == null ? all.ofOthers() : all.reasons().get(provider.rank()))
+                .map(reason -> "fails " + reason.condition() + withValues(reason.values()))
+                .orElse("does not match");
+    }
+
+    private String rankAndRow(RankedProvider provider) {
+        ProviderQuery compiled = ((SparqlSelector) query).query();
+        Map<String, List<String>> row = new LinkedHashMap<>();
+        provider.offers()
+                .getFirst()
+                .row()
+                .get()
+                .forEach(
+                        (variable, term) -> row.put("?" + variable, List.of(compiled.format(TagTriples.nodeOf(term)))));
+        row.remove("?provider");
+        return " at rank " + (provider.rank() + 1) + withValues(row);
+    }
+
+    private static String withValues(Map<String, List<String>> values) {
+        return values.isEmpty()
+                ? ""
+                : values.entrySet().stream()
+                        .map(each -> each.getKey() + " = " + String.join(", ", each.getValue()))
+                        .collect(Collectors.joining(" and ", " with ", ""));
     }
 
     private Optional<RankedProvider> providerOf(Instance host, Function<ProviderRanking, List<RankedProvider>> part) {

@@ -22,6 +22,7 @@ import io.tagbahn.semantics.internal.matching.MatchResult;
 import io.tagbahn.semantics.internal.matching.TagIndex;
 import io.tagbahn.semantics.internal.ranking.HostJoin;
 import io.tagbahn.semantics.internal.ranking.ProviderTags;
+import io.tagbahn.semantics.internal.ranking.RankedProvider;
 import io.tagbahn.semantics.internal.selection.Providers;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,16 +126,17 @@ public record Matches(MatchQuery query, MatchResult result, String ontologyVersi
      */
     public static Set<InstanceId> matching(
             Collection<ListedInstance> hosts, HostQuery query, Providers providers, TermClosure closure) {
-        if (!(query instanceof SparqlSelector selector)) {
-            return SemanticAnswers.ids(amongRecords(hosts, (MatchQuery) query, closure));
-        }
+        return query instanceof SparqlSelector selector
+                ? providersOf(hosts, selector, providers, closure).keySet()
+                : SemanticAnswers.ids(amongRecords(hosts, (MatchQuery) query, closure));
+    }
+
+    /** Returns the best of some providers for each host that has one. */
+    public static Map<InstanceId, RankedProvider> providersOf(
+            Collection<ListedInstance> hosts, SparqlSelector selector, Providers providers, TermClosure closure) {
         Map<String, List<Instance>> byEntry = byEntry(hosts);
         ProviderTags tags = new ProviderTags(TagIndex.of(closure, parse(byEntry.keySet())), PersistentMap.empty());
-        return new HostJoin(selector, providers, tags, (tag, _) -> byEntry.getOrDefault(tag, List.of()))
-                .first(Integer.MAX_VALUE).stream()
-                        .flatMap(provider -> provider.hosts().stream())
-                        .map(Instance::id)
-                        .collect(Collectors.toSet());
+        return new HostJoin(selector, providers, tags, (tag, _) -> byEntry.getOrDefault(tag, List.of())).byHost();
     }
 
     /** Groups hosts by their service names and their tags. */

@@ -188,7 +188,7 @@ public final class SelectorRuns {
      * The time includes the wait for a thread, which bounds the queues. It ends before a lookup would time out, because that
      * would hide the cause and look like an outage of the registry.
      */
-    private Budget budget(SparqlSelector selector, long askedNanos, ReasoningLimits limits) {
+    public Budget budget(SparqlSelector selector, long askedNanos, ReasoningLimits limits) {
         Duration ofLookup = client.config().inference().timeout().dividedBy(2);
         Duration time = Collections.min(List.of(limits.time(), ofLookup));
         Duration left = time.minusNanos(client.nanos().getAsLong() - askedNanos);
