@@ -19,8 +19,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Lets the lookups of an index take turns, so that a burst neither fills the heap with partial results nor overloads the registry. Each
- * text of a selector has its own turns, so that a slow one delays no other. Thread-safe.
+ * Lets the lookups of an index take turns, so that a burst neither fills the heap with partial results nor overloads
+ * the registry. Each query text has its own queue, so that a slow selector delays no other. Thread-safe.
  */
 public final class LookupQueue {
 
@@ -51,7 +51,10 @@ public final class LookupQueue {
         this.lookupsMax = lookupsMax;
     }
 
-    /** Runs a lookup in its turn. Fails with {@link Overloaded} if there are too many, or if its turn comes too late to finish it. */
+    /**
+     * Runs a lookup in its turn. Fails with {@link Overloaded} if there are too many lookups, or if its turn comes too
+     * late to finish it.
+     */
     <T> CompletableFuture<T> run(HostQuery query, QueryDeadline deadline, Supplier<CompletableFuture<T>> lookup) {
         String text = query instanceof SparqlSelector selector ? selector.text() : "";
         CompletableFuture<Void> turn = new CompletableFuture<>();
@@ -70,8 +73,8 @@ public final class LookupQueue {
         }
         boolean waits = !turn.isDone();
         return turn.thenCompose(_ -> waits && deadline.isNear()
-                        ? refuse(
-                                "the lookup waited too long for its turn; make fewer at once, or raise inference.timeout")
+                        ? refuse("the lookup waited too long for its turn; make fewer at once,"
+                                + " or raise inference.timeout")
                         : lookup.get())
                 .whenComplete((_, _) -> passTurn(text));
     }

@@ -82,7 +82,10 @@ final class NamespaceIndex {
         return tags;
     }
 
-    /** Completes when the tags that have been read are indexed under the latest ontologies, or the reasoner is overdue. */
+    /**
+     * Completes when the tags that have been read are indexed under the latest ontologies, or when the reasoner is
+     * overdue.
+     */
     CompletableFuture<Void> awaitIndex(CompletableFuture<Void> tagsRead, Lag lag) {
         return tagsRead.thenComposeAsync(
                 done -> {

@@ -78,7 +78,10 @@ public final class RegistryIndex {
                 });
     }
 
-    /** Explains an answer for some hosts of the client's namespace. That needs the graph, even if the query does not. */
+    /**
+     * Explains an answer for some hosts of the client's namespace. That needs the reasoner's graph, even if the query
+     * does not.
+     */
     public CompletableFuture<List<String>> explain(
             HostQuery query, Set<InstanceId> selected, List<ListedInstance> hosts) {
         NamespaceTags tags = own.tags();
@@ -118,7 +121,10 @@ public final class RegistryIndex {
                 runtime.timer());
     }
 
-    /** A burst can delay the check beyond its short timeout. It is then repeated, unless the lookup has a result to fall back on. */
+    /**
+     * Checks the version of the ontologies. A burst of lookups can delay the check beyond its short timeout. It is then
+     * repeated, unless the lookup has a cached result to fall back on.
+     */
     private CompletableFuture<OntologySource.Compiled> checkVersion(HostQuery query, Lag lag, int checksLeft) {
         return (ontologies.latest().resolves(query) ? ontologies.recent(lag) : ontologies.current())
                 .exceptionallyCompose(error -> checksLeft > 1

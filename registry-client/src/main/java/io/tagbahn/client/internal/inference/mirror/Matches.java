@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The best tags of one namespace that match a query. As in the registry, a tag without available instances does not count
- * toward the query's limit, so more tags than the limit may have to be examined.
+ * The best tags of one namespace that match a query by concept. As in the registry, a tag without available instances
+ * does not count toward the query's limit, so more tags than the limit may have to be examined.
  *
  * @param tagsMax how many tags were requested from the index
  */
@@ -107,7 +107,10 @@ public record Matches(MatchQuery query, MatchResult result, String ontologyVersi
         return (int) Math.min(Integer.MAX_VALUE, 4L * tagsMax);
     }
 
-    /** Returns whether an answer needs tags that were not examined, because it has room or no confirmed host that can take calls. */
+    /**
+     * Returns whether an answer needs tags that were not examined, because it is below its limit or has no confirmed
+     * host that can take calls.
+     */
     public boolean isTooNarrowFor(SemanticAnswer answer) {
         return result.matches().size() == tagsMax
                 && (answer.matches().size() < query.limit()
