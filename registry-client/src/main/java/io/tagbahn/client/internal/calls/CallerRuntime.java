@@ -15,6 +15,7 @@ import io.tagbahn.client.calls.HostCall;
 import io.tagbahn.client.calls.HostView;
 import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.client.internal.hosts.Ranking;
+import io.tagbahn.client.internal.inference.mirror.QueryQueue.Urgency;
 import io.tagbahn.concurrent.CallbackExecutor;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
@@ -54,6 +55,7 @@ public final class CallerRuntime implements AutoCloseable {
 
     private final CallerContext context;
     private final HostFeed feed;
+    private final HealthMemory health;
     private final ValueRosters values;
     /** Completes when the caller has closed, which releases what it owns. */
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -64,7 +66,8 @@ public final class CallerRuntime implements AutoCloseable {
     private CallerRuntime(Function<BooleanSupplier, CallerContext> withClosedFlag, HostFeed feed, Runnable end) {
         this.context = withClosedFlag.apply(() -> closed);
         this.feed = feed;
-        this.values = new ValueRosters(context, feed);
+        this.health = new HealthMemory(context, feed);
+        this.values = new ValueRosters(context, feed, health);
         var _ = ended.thenRun(end);
     }
 
@@ -150,23 +153,18 @@ public final class CallerRuntime implements AutoCloseable {
         return caller;
     }
 
-    private Stream<HostRoster> rosters() {
-        return Stream.concat(Stream.of(context.roster()), values.followedRosters());
-    }
-
     private void sweepLater() {
         Duration pause =
                 context.config().ejection().map(EjectionConfig::interval).orElse(SWEEP);
         nextSweep = context.timer().after(pause, () -> {
             if (!closed) { // also ends the loop: a closed timer runs tasks immediately
-                List<HostRoster> rosters = rosters().toList();
 
                 context.pool().forgetGone(context.nanos().getAsLong());
-                Stream<List<TrackedHost>> peerGroups = Stream.concat(
-                        rosters.stream().flatMap(roster -> roster.peerGroups().stream()), values.sweep().stream());
+                Stream<List<TrackedHost>> peerGroups =
+                        Stream.concat(context.roster().peerGroups().stream(), health.sweep().stream());
                 if (context.pool().ejectOutliers(peerGroups.distinct().toList())) {
-                    rosters.forEach(HostRoster::ejectionsChanged);
-                    values.ejectionsChanged();
+                    context.roster().ejectionsChanged();
+                    health.forgetLists();
                 }
                 sweepLater();
             }
@@ -191,7 +189,7 @@ public final class CallerRuntime implements AutoCloseable {
     }
 
     public Destination destinationOf(SparqlSelector selector) {
-        return values.destination(selector);
+        return values.destination(selector, Urgency.AWAITED);
     }
 
     ValueRosters values() {
@@ -275,7 +273,7 @@ public final class CallerRuntime implements AutoCloseable {
 
     public List<HostView> hosts() {
         long now = context.nanos().getAsLong();
-        return Stream.concat(rosters().flatMap(roster -> roster.members().stream()), values.recentHosts().stream())
+        return Stream.concat(context.roster().members().stream(), health.recentHosts().stream())
                 .distinct()
                 .map(host -> host.view(now))
                 .toList();
@@ -290,7 +288,6 @@ public final class CallerRuntime implements AutoCloseable {
         nextSweep.cancel(); // the timer's thread would wait for it
         feed.close();
         context.roster().close();
-        values.close();
         context.bulkhead().close();
         ended.complete(null);
     }

@@ -4,10 +4,12 @@ package io.tagbahn.client.internal.calls;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.internal.hosts.HostRetention.Policy;
 import io.tagbahn.client.internal.hosts.RefusedHosts;
+import io.tagbahn.client.internal.inference.copy.SelectedHosts;
+import io.tagbahn.client.internal.inference.copy.SelectionMemory;
+import io.tagbahn.client.internal.inference.mirror.QueryQueue.Urgency;
 import io.tagbahn.client.internal.runtime.CopyEngine;
 import io.tagbahn.client.internal.runtime.Subscription;
 import io.tagbahn.client.internal.transport.Failures;
-import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Instance;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.SparqlSelector;
@@ -19,17 +21,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 
 /** The feed of a caller over a copy. It follows the caller's own query if that is complete, and the candidates of a selector. */
 public final class CopyFeed implements HostFeed {
 
     private final CopyEngine copy;
-    private final Duration gracePeriod;
+    private final SelectionMemory memory;
     private final TermWarningLog warningLog = new TermWarningLog();
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     /** Completes when the query has also run once. */
-    private volatile CompletableFuture<Optional<CopyEngine.Selection>> warm;
+    private volatile CompletableFuture<Optional<SelectedHosts>> warm;
 
     private final HostQuery query;
 
@@ -48,7 +49,9 @@ public final class CopyFeed implements HostFeed {
     CopyFeed(CopyEngine copy, HostQuery query, Duration gracePeriod, boolean followsQuery) {
         this.copy = copy;
         this.query = query;
-        this.gracePeriod = gracePeriod;
+        this.memory = copy.newMemory(
+                gracePeriod,
+                (values, hosts) -> logWarnings(values, hosts.answer().diagnostics()));
         if (query instanceof SparqlSelector selector) {
             this.warm = ready.thenCompose(done -> copy.warmUp(selector));
             this.candidates = Optional.of(copy.followCandidates(selector, gracePeriod, ready));
@@ -57,34 +60,27 @@ public final class CopyFeed implements HostFeed {
             this.warm = CompletableFuture.completedFuture(Optional.empty());
             ready.complete(null);
         }
-        this.own = followsQuery ? Optional.of(follow(query, () -> true)) : Optional.empty();
+        this.own = followsQuery
+                ? Optional.of(new RegistryFeed(
+                        new RegistryFeed.CopySource(copy, query), Policy.CALLS, gracePeriod, warningLog))
+                : Optional.empty();
     }
 
     /** Completes with the first run of the selector, in which any missing values are placeholders. */
-    CompletableFuture<Optional<CopyEngine.Selection>> firstRun() {
+    CompletableFuture<Optional<SelectedHosts>> firstRun() {
         return warm;
     }
 
     @Override
-    public CompletableFuture<Optional<CopyEngine.Selection>> selectOnce(SparqlSelector selector, Destination.Use use) {
-        if (use == Destination.Use.FIRST && !copy.isFirstUse(selector)) {
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
-        CopyEngine.Waiter waiter = switch (use) {
-            case FIRST, RETRY -> CopyEngine.Waiter.CALL;
-            case WAIT -> CopyEngine.Waiter.CALL_WITHOUT_HOST;
-            case NEW -> CopyEngine.Waiter.CALL_WITH_NEW_VALUES;
-        };
-        CompletableFuture<Optional<CopyEngine.Selection>> query = copy.selectOnce(selector, gracePeriod, waiter);
-        return Futures.cancelling(query, query.thenApply(once -> {
-            once.ifPresent(found -> logWarnings(selector, found.answer().diagnostics()));
-            return once;
-        }));
+    public CompletableFuture<SelectedHosts> select(SparqlSelector selector, Urgency urgency, long patienceNanos) {
+        return memory.select(selector, urgency, patienceNanos);
     }
 
     /** Logs the warnings among the diagnostics of an answer, unless an earlier answer had them too. */
     void logWarnings(SparqlSelector selector, List<String> diagnostics) {
-        warningLog.report(new CallTarget.Selected(selector), diagnostics);
+        if (!diagnostics.isEmpty()) {
+            warningLog.report(new CallTarget.Selected(selector), diagnostics);
+        }
     }
 
     @Override
@@ -100,12 +96,6 @@ public final class CopyFeed implements HostFeed {
     @Override
     public void requireRunnable(SparqlSelector selector) {
         copy.requireRunnable(selector);
-    }
-
-    @Override
-    public HostFeed follow(HostQuery query, BooleanSupplier isInUse) {
-        return new RegistryFeed(
-                new RegistryFeed.CopySource(copy, query, isInUse), Policy.CALLS, gracePeriod, warningLog);
     }
 
     @Override

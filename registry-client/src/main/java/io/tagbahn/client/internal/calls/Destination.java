@@ -2,22 +2,13 @@
 package io.tagbahn.client.internal.calls;
 
 import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.client.internal.inference.mirror.QueryQueue.Urgency;
 import io.tagbahn.model.RegistryException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Where a call goes: to the caller's own target, or to the hosts that the values of the call select. */
 interface Destination {
-
-    /** Why a call asks for hosts. */
-    enum Use {
-        FIRST,
-        /** Like {@link #FIRST}, for values that are known to be new. They displace no others. */
-        NEW,
-        RETRY,
-        /** The call has found no host, and waits for the copy. */
-        WAIT
-    }
 
     CallTarget target();
 
@@ -34,7 +25,7 @@ interface Destination {
     default void callEnded() {}
 
     /** Returns the hosts for a further attempt, in a new future that never fails. */
-    default CompletableFuture<HostRoster> rosterForRetry(HostRoster used, Use use) {
+    default CompletableFuture<HostRoster> rosterForRetry(HostRoster used, Urgency urgency, long deadlineNanos) {
         return CompletableFuture.completedFuture(used);
     }
 }

@@ -14,6 +14,7 @@ import io.tagbahn.client.calls.NoHosts;
 import io.tagbahn.client.calls.NotSent;
 import io.tagbahn.client.internal.calls.CallerCounters.Count;
 import io.tagbahn.client.internal.config.Limits;
+import io.tagbahn.client.internal.inference.mirror.QueryQueue.Urgency;
 import io.tagbahn.client.resilience.AdaptiveThrottle;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
@@ -186,12 +187,12 @@ final class GuardedCall<T> {
 
     private void retry() {
         hasCaughtUp = false;
-        refresh(Destination.Use.RETRY, this::next);
+        refresh(Urgency.AWAITED, this::next);
     }
 
-    private void refresh(Destination.Use use, Runnable step) {
+    private void refresh(Urgency urgency, Runnable step) {
         HostRoster used = roster;
-        CompletableFuture<HostRoster> current = destination.rosterForRetry(used, use);
+        CompletableFuture<HostRoster> current = destination.rosterForRetry(used, urgency, deadlineNanos);
         continueWith(current, step, () -> current.complete(used));
     }
 
@@ -247,7 +248,8 @@ final class GuardedCall<T> {
                     "no host of " + destination.target() + " is available, and the client is still reading changes"));
             return;
         }
-        refresh(Destination.Use.WAIT, () -> {
+        // The call has had an answer, so it must not delay those that have had none.
+        refresh(Urgency.REFRESH, () -> {
             boolean isBehind =
                     roster.isCatchingUp(lackedHostNanos) && !context.isClosed().getAsBoolean();
             boolean hasHost = roster.hosts()

@@ -2,23 +2,32 @@
 package io.tagbahn.client.internal.calls;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.calls.CallEvent;
 import io.tagbahn.client.calls.CallListener;
-import io.tagbahn.client.internal.runtime.CopyEngine;
+import io.tagbahn.client.internal.inference.copy.SelectedHosts;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keeps the hosts of values that are not followed in the {@link HostPool}, so that breakers work although no value comes twice. It keeps a
- * host while the copy lists it, and keeps no answer. Thread-safe.
+ * Turns the selections of one caller into rosters. All of them share the caller's {@link HostPool}, in which a host stays
+ * while the copy lists it. Breakers thus work even if no value comes twice. Thread-safe.
  */
 final class HealthMemory {
+    /** How long after a call its hosts count as recent. */
+    private static final Duration RECENT = Duration.ofSeconds(15);
+
+    private static final int ROSTERS_MAX = 256;
 
     /** The most groups in which one sweep looks for outliers. */
     private static final int GROUPS_MAX = 1_000;
@@ -37,9 +46,19 @@ final class HealthMemory {
     private final Map<TrackedHost, OptionalLong> selectedNanos = new LinkedHashMap<>();
 
     @GuardedBy("this")
+    private int selectedCount;
+
+    /** Hosts that have vanished or come from the cache file, and whether each was selected since the last sweep. */
+    @GuardedBy("this")
+    private final Map<TrackedHost, Boolean> kept = new HashMap<>();
+
+    @GuardedBy("this")
     private final Set<List<TrackedHost>> peerGroups = new HashSet<>();
 
-    /** Many values select the same hosts. A sweep or an ejection outdates these. */
+    /** A sweep or an ejection outdates these, and the next ones too. */
+    private final Map<SelectedHosts, HostRoster> rosters = new ConcurrentHashMap<>();
+
+    /** Many values select the same hosts. */
     @GuardedBy("this")
     private final Map<Key, Grouped> recent = new HashMap<>();
 
@@ -75,18 +94,33 @@ final class HealthMemory {
         this.feed = feed;
     }
 
-    /** Returns the roster of one call, which never changes. */
-    synchronized HostRoster rosterOf(CopyEngine.Selection selection) {
+    /** Returns the roster of a selection, which never changes. */
+    HostRoster rosterOf(SelectedHosts selection) {
+        HostRoster known = rosters.get(selection);
+        return known != null ? known : remember(selection);
+    }
+
+    private synchronized HostRoster remember(SelectedHosts selection) {
+        if (rosters.size() >= ROSTERS_MAX) {
+            rosters.clear();
+        }
+        return rosters.computeIfAbsent(selection, this::newRoster);
+    }
+
+    private synchronized HostRoster newRoster(SelectedHosts selection) {
         long nowNanos = context.nanos().getAsLong();
         HostRoster roster = new HostRoster(context.config(), context.nanos(), unreported, context.pool());
-        roster.catchUpWhile(selection.lacksChangeFrom());
+        roster.catchUpWhile(selection::isCatchingUp);
         HostList list = feed.usable(HostList.of(selection.answer().instances(), selection.ranking()));
         Key key = new Key(list.hosts(), list.ranking().backups(), list.ranking().providers());
         Grouped known = recent.get(key);
         if (known != null) {
             roster.reuse(known.hosts(), list.ranking());
-            known.members().forEach(host -> selectedNanos.put(host, OptionalLong.of(nowNanos)));
+            noteSelected(known.members(), selection.answer(), nowNanos);
             return roster;
+        }
+        if (selection.hadHosts()) {
+            roster.succeedAnother();
         }
         roster.listed(list);
         int size = Math.max(list.hosts().size(), list.ranking().rows().size());
@@ -104,19 +138,46 @@ final class HealthMemory {
                 peerGroups.add(peers);
             }
         }
-        roster.members().forEach(host -> selectedNanos.put(host, OptionalLong.of(nowNanos)));
+        noteSelected(roster.members(), selection.answer(), nowNanos);
         roster.close();
         return roster;
     }
 
+    @GuardedBy("this")
+    private void noteSelected(List<TrackedHost> hosts, SemanticAnswer answer, long nowNanos) {
+        OptionalLong now = OptionalLong.of(nowNanos);
+        int added = 0;
+        boolean hasNewKept = false;
+        for (TrackedHost host : hosts) {
+            added += Objects.requireNonNull(selectedNanos.put(host, now)).isEmpty() ? 1 : 0;
+            hasNewKept |= answer.freshness().stale() && kept.put(host, true) == null;
+        }
+        hostsChanged(added, 0);
+        if (hasNewKept && !answer.mayBeIncomplete()) {
+            context.counters().publishLater(new CallEvent.HostsKept(hosts.size()));
+        }
+    }
+
+    @GuardedBy("this")
+    private void hostsChanged(int added, int removed) {
+        if (added + removed > 0) {
+            selectedCount += added - removed;
+            context.counters().publishLater(new CallEvent.HostsChanged(selectedCount, added, removed));
+        }
+    }
+
     /** Releases the hosts that have left, and returns the groups of hosts that have shared calls since the last sweep. */
     synchronized List<List<TrackedHost>> sweep() {
+        kept.values().removeIf(isInUse -> !isInUse);
+        kept.replaceAll((_, _) -> false);
+        int removed = 0;
         for (TrackedHost host : List.copyOf(selectedNanos.keySet())) {
-            if (!feed.lists(host.instance())) {
-                selectedNanos.remove(host);
+            if (!feed.lists(host.instance()) && !kept.containsKey(host)) {
+                removed += Objects.requireNonNull(selectedNanos.remove(host)).isPresent() ? 1 : 0;
                 context.pool().release(host, context.nanos().getAsLong());
             }
         }
+        hostsChanged(0, removed);
         List<List<TrackedHost>> groups = List.copyOf(peerGroups);
         peerGroups.clear();
         forgetLists();
@@ -124,11 +185,18 @@ final class HealthMemory {
     }
 
     synchronized void forgetLists() {
+        rosters.clear();
         recent.clear();
         recentHosts = 0;
     }
 
-    synchronized List<TrackedHost> selectedSince(long sinceNanos) {
+    synchronized boolean hasHosts() {
+        return !selectedNanos.isEmpty();
+    }
+
+    /** Returns the hosts that have recently been selected, and not only as backups. */
+    synchronized List<TrackedHost> recentHosts() {
+        long sinceNanos = context.nanos().getAsLong() - RECENT.toNanos();
         return selectedNanos.entrySet().stream()
                 .filter(entry -> entry.getValue().orElse(sinceNanos) - sinceNanos > 0)
                 .map(Map.Entry::getKey)

@@ -2,16 +2,15 @@
 package io.tagbahn.client.internal.calls;
 
 import io.tagbahn.client.internal.hosts.RefusedHosts;
-import io.tagbahn.client.internal.runtime.CopyEngine;
+import io.tagbahn.client.internal.inference.copy.SelectedHosts;
+import io.tagbahn.client.internal.inference.copy.SelectionMemory;
+import io.tagbahn.client.internal.inference.mirror.QueryQueue.Urgency;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 
 /** Supplies the current host list and every change, until it is closed. */
 public interface HostFeed extends AutoCloseable {
@@ -28,28 +27,24 @@ public interface HostFeed extends AutoCloseable {
         default void ended(RegistryException why) {}
     }
 
-    /** @throws InvalidArgument if {@link #follow} cannot follow the selector */
+    /** @throws InvalidArgument if {@link #select} cannot run the selector */
     default void requireRunnable(SparqlSelector selector) {
         throw new InvalidArgument(
                 "selector",
                 "this caller cannot run a selector; create it with Caller.of(registry, selector) or Caller.of(copy, selector)");
     }
 
-    /**
-     * Selects the hosts for the values of one call, without following them. The result is empty if they need {@link #follow}.
-     *
-     * @param use any but the first is no further use of the values
-     */
-    default CompletableFuture<Optional<CopyEngine.Selection>> selectOnce(SparqlSelector selector, Destination.Use use) {
-        return CompletableFuture.completedFuture(Optional.empty());
+    /** Selects the hosts for the values of a call, as {@link SelectionMemory#select} does. */
+    default CompletableFuture<SelectedHosts> select(SparqlSelector selector, Urgency urgency, long patienceNanos) {
+        throw new IllegalStateException("cannot run " + selector);
     }
 
-    /** Returns those hosts of a result of {@link #selectOnce} that calls can use. */
+    /** Returns those hosts of a result of {@link #select} that calls can use. */
     default HostList usable(HostList list) {
         return list;
     }
 
-    /** Returns whether {@link #selectOnce} could still select a host. */
+    /** Returns whether {@link #select} could still select a host. */
     default boolean lists(Instance host) {
         return false;
     }
@@ -62,11 +57,6 @@ public interface HostFeed extends AutoCloseable {
     /** Returns whether what {@link #awaitReady} waits for has arrived. */
     default boolean isReady() {
         return true;
-    }
-
-    /** Returns a new feed for the selector of a call, which {@link #requireRunnable} has accepted. */
-    default HostFeed follow(HostQuery query, BooleanSupplier isInUse) {
-        throw new IllegalStateException("cannot follow " + query);
     }
 
     /**

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Tracks the hosts of a feed, and groups them for the picker. A host keeps its statistics for as long as it is
  * listed, so a list change does not reset the others.
  */
-class HostRoster implements HostFeed.Sink {
+final class HostRoster implements HostFeed.Sink {
 
     /** Hosts beyond this number are ignored. */
     static final int HOSTS_MAX = 100_000;
@@ -73,6 +73,9 @@ class HostRoster implements HostFeed.Sink {
     @GuardedBy("this")
     private boolean hasOnlyRetained;
 
+    @GuardedBy("this")
+    private boolean succeedsAnother;
+
     /** How strongly the newest list prefers each host. */
     @GuardedBy("this")
     private Map<InstanceId, Integer> preferred = Map.of();
@@ -84,6 +87,11 @@ class HostRoster implements HostFeed.Sink {
         this.counters = counters;
 
         this.pool = pool;
+    }
+
+    /** Notes that an earlier roster had hosts for the same calls. */
+    synchronized void succeedAnother() {
+        succeedsAnother = true;
     }
 
     void catchUpWhile(LongPredicate hasUnreadChanges) {
@@ -242,10 +250,10 @@ class HostRoster implements HostFeed.Sink {
         return added;
     }
 
-    /** The hosts of the first list need no slow start. */
+    /** The hosts of the very first list need no slow start. */
     @GuardedBy("this")
     private TrackedHost admit(Instance instance, long now) {
-        return pool.acquire(instance, hosts.known() && !tracked.isEmpty(), now);
+        return pool.acquire(instance, succeedsAnother || (hosts.known() && !tracked.isEmpty()), now);
     }
 
     private static boolean isAt(TrackedHost host, Instance instance) {

@@ -40,7 +40,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +60,7 @@ public final class RegistryFeed implements HostFeed, FeedStatus {
     /** The same for a host that has vanished and returned, and whose watch may be behind. */
     private static final Duration RETURNING_MAX = Duration.ofSeconds(5);
 
-    record CopySource(CopyEngine copy, HostQuery query, BooleanSupplier isInUse) {
+    record CopySource(CopyEngine copy, HostQuery query) {
         CopySource {
             query = query instanceof SparqlSelector selector ? selector.forCalls() : query;
         }
@@ -107,7 +106,7 @@ public final class RegistryFeed implements HostFeed, FeedStatus {
     }
 
     public RegistryFeed(CopyEngine copy, HostQuery query, Policy policy, Duration gracePeriod) {
-        this(new CopySource(copy, query, () -> true), policy, gracePeriod, new TermWarningLog());
+        this(new CopySource(copy, query), policy, gracePeriod, new TermWarningLog());
     }
 
     RegistryFeed(CopySource from, Policy policy, Duration gracePeriod, TermWarningLog warningLog) {
@@ -247,7 +246,7 @@ public final class RegistryFeed implements HostFeed, FeedStatus {
         // A copy falls back on the cache by itself.
         WatchListener<SemanticAnswer> listener = listener(this::answered, CompletableFuture::new);
         Watches watches = registry.rawWatches().feeding(retention);
-        return watches.watch(from.copy(), from.query(), gracePeriod, from.isInUse(), listener, (next, ids) -> {
+        return watches.watch(from.copy(), from.query(), gracePeriod, listener, (next, ids) -> {
             ranking = next;
             rejected = ids;
         });

@@ -13,6 +13,7 @@ import io.tagbahn.client.calls.FailureKind;
 import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.client.calls.NoHosts;
 import io.tagbahn.client.internal.hosts.HostRetention.Policy;
+import io.tagbahn.client.internal.inference.mirror.QueryQueue.Urgency;
 import io.tagbahn.client.internal.runtime.ClientEngine;
 import io.tagbahn.client.internal.runtime.CopyEngine;
 import io.tagbahn.concurrent.Futures;
@@ -125,7 +126,7 @@ public final class Relay implements AutoCloseable {
      * @param isNew whether the values may be part of a flood. Their query then gives way to all others
      */
     public <T> CompletableFuture<T> call(SparqlSelector values, boolean isNew, Duration timeout, RelayedCall<T> call) {
-        return call(isNew ? caller.values().destinationOfNew(values) : caller.destinationOf(values), timeout, call);
+        return call(caller.values().destination(values, urgencyOf(isNew)), timeout, call);
     }
 
     private <T> CompletableFuture<T> call(Destination destination, Duration timeout, RelayedCall<T> call) {
@@ -139,19 +140,16 @@ public final class Relay implements AutoCloseable {
      * skips the query of new values, unless that has started.
      */
     public CompletableFuture<List<ProviderRow>> rows(SparqlSelector values, boolean isNew) {
-        CopyEngine source = copy.orElseThrow();
-        if (!isNew) {
-            return source.selectAsync(values).toCompletableFuture().thenApply(found -> usableRows(values, found));
+        CompletableFuture<SemanticAnswer> answer = copy.orElseThrow().lookUp(values, urgencyOf(isNew));
+        if (isNew) {
+            waitingLists.incrementAndGet();
+            var _ = answer.whenComplete((_, _) -> waitingLists.decrementAndGet());
         }
-        CompletableFuture<Optional<CopyEngine.Selection>> query =
-                source.selectOnce(values, Duration.ZERO, CopyEngine.Waiter.CALL_WITH_NEW_VALUES);
-        CompletableFuture<SemanticAnswer> answer = query.thenCompose(once ->
-                once.isPresent() ? CompletableFuture.completedFuture(once.get().answer()) : source.selectAsync(values));
-        waitingLists.incrementAndGet();
-        return Futures.cancelling(
-                query,
-                answer.whenComplete((_, _) -> waitingLists.decrementAndGet())
-                        .thenApply(found -> usableRows(values, found)));
+        return Futures.cancelling(answer, answer.thenApply(found -> usableRows(values, found)));
+    }
+
+    private static Urgency urgencyOf(boolean isNew) {
+        return isNew ? Urgency.UNPROVEN : Urgency.AWAITED;
     }
 
     private List<ProviderRow> usableRows(SparqlSelector values, SemanticAnswer answer) {

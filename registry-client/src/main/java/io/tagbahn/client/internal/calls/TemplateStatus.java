@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.calls;
 
+import io.tagbahn.client.internal.inference.copy.SelectedHosts;
 import io.tagbahn.client.internal.runtime.CopyEngine;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.model.Diagnostics;
@@ -18,7 +19,7 @@ final class TemplateStatus implements FeedStatus {
     private final SparqlSelector template;
     private final CopyFeed feed;
     private final CompletableFuture<Void> first;
-    private volatile Optional<CopyEngine.Selection> checked = Optional.empty();
+    private volatile Optional<SelectedHosts> checked = Optional.empty();
     private volatile Optional<RegistryException> refusal = Optional.empty();
     private CompletableFuture<Void> check;
 
@@ -30,7 +31,7 @@ final class TemplateStatus implements FeedStatus {
         this.check = first;
     }
 
-    private CompletableFuture<Void> noteResult(CompletableFuture<Optional<CopyEngine.Selection>> run) {
+    private CompletableFuture<Void> noteResult(CompletableFuture<Optional<SelectedHosts>> run) {
         return run.whenComplete(
                         (_, error) -> refusal = Optional.ofNullable(error).map(Failures::of))
                 .exceptionally(_ -> Optional.empty())
@@ -74,8 +75,7 @@ final class TemplateStatus implements FeedStatus {
     }
 
     private synchronized void checkAgain() {
-        if (check.isDone()
-                && checked.map(found -> found.isOutdated().getAsBoolean()).orElse(true)) {
+        if (check.isDone() && checked.map(SelectedHosts::isOutdated).orElse(true)) {
             check = noteResult(copy.warmUp(template));
         }
     }

@@ -3,15 +3,13 @@ package io.tagbahn.client.internal.calls;
 
 import io.tagbahn.client.internal.hosts.Ranking;
 import io.tagbahn.client.internal.hosts.RefusedHosts;
-import io.tagbahn.client.internal.runtime.CopyEngine;
+import io.tagbahn.client.internal.inference.copy.SelectedHosts;
+import io.tagbahn.client.internal.inference.mirror.QueryQueue.Urgency;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,18 +60,13 @@ record UsableHosts(HostFeed feed, Predicate<Instance> isCallable) implements Hos
     }
 
     @Override
-    public CompletableFuture<Optional<CopyEngine.Selection>> selectOnce(SparqlSelector selector, Destination.Use use) {
-        return feed.selectOnce(selector, use);
+    public CompletableFuture<SelectedHosts> select(SparqlSelector selector, Urgency urgency, long patienceNanos) {
+        return feed.select(selector, urgency, patienceNanos);
     }
 
     @Override
     public boolean lists(Instance host) {
         return feed.lists(host);
-    }
-
-    @Override
-    public HostFeed follow(HostQuery query, BooleanSupplier isInUse) {
-        return new UsableHosts(feed.follow(query, isInUse), isCallable);
     }
 
     @Override

@@ -2,39 +2,22 @@
 package io.tagbahn.client.internal.runtime;
 
 import io.tagbahn.client.SemanticAnswer;
-import io.tagbahn.client.internal.hosts.Ranking;
 import io.tagbahn.client.internal.inference.copy.LiveQuery;
+import io.tagbahn.client.internal.inference.copy.SelectedHosts;
+import io.tagbahn.client.internal.inference.copy.SelectionMemory;
+import io.tagbahn.client.internal.inference.mirror.QueryQueue.Urgency;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongPredicate;
+import java.util.function.BiConsumer;
 
 /** What callers and Tagbahn's own libraries use of a {@code SemanticCopy}. */
 public interface CopyEngine {
-
-    /**
-     * The hosts that a set of values selects.
-     *
-     * @param lacksChangeFrom whether the copy may have had an unread change from before a time
-     * @param isOutdated whether the copy has changed since
-     */
-    record Selection(
-            SemanticAnswer answer, Ranking ranking, LongPredicate lacksChangeFrom, BooleanSupplier isOutdated) {}
-
-    /** Who waits for a selection. */
-    enum Waiter {
-        CALL,
-        /** A call that has found no host before, and so must not delay those that have had no answer. */
-        CALL_WITHOUT_HOST,
-        /** A call whose values may be part of a flood, and so must not delay any other. */
-        CALL_WITH_NEW_VALUES
-    }
 
     ClientEngine client();
 
@@ -47,20 +30,20 @@ public interface CopyEngine {
     /** Throws if the copy cannot run a query, so that the application hears of it before any thread has started. */
     void requireRunnable(HostQuery query);
 
-    /** Runs a selector, and follows its values from their second use on. The stage completes on the callback executor. */
-    CompletionStage<SemanticAnswer> selectAsync(SparqlSelector selector);
+    /**
+     * Returns the answer of {@code SemanticCopy.select}, on a thread that must not block. Cancelling it skips a query that
+     * nobody else needs.
+     */
+    CompletableFuture<SemanticAnswer> lookUp(SparqlSelector selector, Urgency urgency);
 
-    /** Notes a use of a set of values, and returns false if the values are worth a watch. */
-    boolean isFirstUse(SparqlSelector selector);
-
-    /** Answers a selector from memory, on a thread that must not block. The result is empty if only a watch can answer it. */
-    CompletableFuture<Optional<Selection>> selectOnce(SparqlSelector selector, Duration gracePeriod, Waiter waiter);
+    /** Returns an empty memory for the selections of one caller. The parameters are those of its constructor. */
+    SelectionMemory newMemory(Duration gracePeriod, BiConsumer<SparqlSelector, SelectedHosts> listener);
 
     /** Runs a selector once, without telling the registry. The result is empty if that fails, unless all values would be refused. */
-    CompletableFuture<Optional<Selection>> warmUp(SparqlSelector selector);
+    CompletableFuture<Optional<SelectedHosts>> warmUp(SparqlSelector selector);
 
     /** Delivers a query's result and its changes. The query is not evicted meanwhile. */
-    Subscription follow(HostQuery query, LiveQuery.Follower follower, BooleanSupplier isInUse);
+    Subscription follow(HostQuery query, LiveQuery.Follower follower);
 
     /**
      * Follows the hosts that any values of a selector could select.
@@ -77,5 +60,5 @@ public interface CopyEngine {
     boolean lists(Instance host);
 
     /** Returns whether a host with this entry would match a query. */
-    boolean matches(HostQuery query, String entry);
+    boolean matches(MatchQuery query, String entry);
 }

@@ -4,10 +4,13 @@ package io.tagbahn.client.internal.runtime;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
 import io.tagbahn.client.internal.inference.copy.LiveQuery;
-import io.tagbahn.client.internal.inference.copy.NewValues;
 import io.tagbahn.client.internal.inference.copy.QueryCache;
 import io.tagbahn.client.internal.inference.copy.RecentValues;
 import io.tagbahn.client.internal.inference.copy.RegistryCopy;
+import io.tagbahn.client.internal.inference.copy.SelectedHosts;
+import io.tagbahn.client.internal.inference.copy.SelectionMemory;
+import io.tagbahn.client.internal.inference.copy.Selections;
+import io.tagbahn.client.internal.inference.copy.SelectorWatch;
 import io.tagbahn.client.internal.inference.index.LookupQueue;
 import io.tagbahn.client.internal.inference.index.RegistryIndex;
 import io.tagbahn.client.internal.inference.mirror.Lag;
@@ -16,12 +19,13 @@ import io.tagbahn.client.internal.inference.mirror.OntologySource;
 import io.tagbahn.client.internal.inference.mirror.OwnerThread;
 import io.tagbahn.client.internal.inference.mirror.QueryQueue.Urgency;
 import io.tagbahn.client.internal.inference.reports.QueryReports;
-import io.tagbahn.client.internal.transport.CoalescingTask;
+import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.QueryDeadline;
 import io.tagbahn.client.internal.watches.Poll;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.Threads;
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
@@ -32,15 +36,16 @@ import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.closure.TermClosure;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongPredicate;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,7 +63,7 @@ public final class CopyRuntime implements CopyEngine {
     /** How often {@link #awaitReady} checks whether the registry has refused the copy. */
     private static final Duration REFUSAL_CHECK = Duration.ofMillis(100);
 
-    /** The least pause between two {@linkplain #review reviews}, and the least time that a selector outlives its last follower. */
+    /** The least pause between two {@linkplain #review reviews}. */
     private static final Duration REVIEW_PAUSE = Duration.ofSeconds(30);
 
     private final ClientRuntime runtime;
@@ -74,7 +79,9 @@ public final class CopyRuntime implements CopyEngine {
 
     private final QueryReports reports;
     private final RecentValues recentValues;
-    private final NewValues newValues;
+    private final Selections selections;
+    private final SelectionMemory lookups;
+    private final Set<SelectorWatch> watches = ConcurrentHashMap.newKeySet();
     private final NamespaceTags tags;
     private final RegistryCopy data;
     private final DiscoveryCache cache;
@@ -92,7 +99,7 @@ public final class CopyRuntime implements CopyEngine {
         this.ontologies = ontologies;
         this.thread = new OwnerThread(runtime.executor(executor));
         this.reports = new QueryReports(runtime, ontologies);
-        this.recentValues = new RecentValues(runtime, reports, this::judge);
+        this.recentValues = new RecentValues(runtime, reports, this::selectForReport);
         this.tags = new NamespaceTags(reports.reader(), ontologies, thread);
         this.data = new RegistryCopy(
                 reports.reader(),
@@ -100,9 +107,11 @@ public final class CopyRuntime implements CopyEngine {
                 tags,
                 this::refresh,
                 () -> liveQueries.all().forEach(LiveQuery::refreshSoon),
+                () -> watches.forEach(SelectorWatch::refreshSoon),
                 this::logFailure);
-        this.newValues = new NewValues(runtime, ontologies, data, reports, recentValues);
         this.cache = runtime.newCache();
+        this.selections = new Selections(runtime, ontologies, data, cache, reports, recentValues);
+        this.lookups = newMemory(Duration.ZERO, (_, _) -> {});
         this.direct = new RegistryIndex(reports.reader(), ontologies, tags, cache);
         this.ready = data.start();
         runtime.addCloseAction(closing);
@@ -120,12 +129,11 @@ public final class CopyRuntime implements CopyEngine {
     }
 
     public SemanticAnswer select(SparqlSelector selector) {
-        return runtime.awaitQuery(resolveValues(selector));
+        return runtime.awaitQuery(lookUp(selector, Urgency.AWAITED));
     }
 
-    @Override
     public CompletionStage<SemanticAnswer> selectAsync(SparqlSelector selector) {
-        return runtime.callbacks().on(resolveValues(selector));
+        return runtime.callbacks().on(lookUp(selector, Urgency.AWAITED));
     }
 
     public Optional<InvalidArgument> reasoningFailure() {
@@ -148,7 +156,7 @@ public final class CopyRuntime implements CopyEngine {
     }
 
     @Override
-    public boolean matches(HostQuery query, String entry) {
+    public boolean matches(MatchQuery query, String entry) {
         return data.matches(query, entry);
     }
 
@@ -158,69 +166,65 @@ public final class CopyRuntime implements CopyEngine {
         data.retainFor(gracePeriod);
         RegistryCopy.Preparation preparation = new RegistryCopy.Preparation(selector, prepared);
         ontologies.requireFacts();
-        runOnThread(() -> data.prepare(preparation));
-        return () -> runOnThread(() -> data.endPreparation(preparation));
+        data.runOnThread(() -> data.prepare(preparation));
+        return () -> data.runOnThread(() -> data.endPreparation(preparation));
     }
 
     @Override
-    public CompletableFuture<Optional<Selection>> selectOnce(
-            SparqlSelector selector, Duration gracePeriod, Waiter waiter) {
-        Urgency urgency = switch (waiter) {
-            case CALL -> Urgency.AWAITED;
-            case CALL_WITHOUT_HOST -> Urgency.REFRESH;
-            case CALL_WITH_NEW_VALUES -> Urgency.UNPROVEN;
-        };
-        Lag lag = new Lag();
-        long askedNanos = runtime.nanos().getAsLong();
-        BooleanSupplier isOutdated = data.watchForChange();
-        LongPredicate lacksChangeFrom =
-                nanos -> lag.isCatchingUp(nanos) || (askedNanos - nanos < 0 && isOutdated.getAsBoolean());
-        CompletableFuture<Optional<LiveQuery.Update>> query =
-                newValues.selectForCall(selector, gracePeriod, urgency, lag);
-        return Futures.cancelling(
-                query,
-                query.thenApply(once -> once.map(
-                        found -> new Selection(found.answer(), found.ranking(), lacksChangeFrom, isOutdated))));
+    public SelectionMemory newMemory(Duration gracePeriod, BiConsumer<SparqlSelector, SelectedHosts> listener) {
+        return new SelectionMemory(selections, gracePeriod, listener);
     }
 
     @Override
-    public CompletableFuture<Optional<Selection>> warmUp(SparqlSelector selector) {
-        BooleanSupplier isOutdated = data.watchForChange();
-        return newValues
-                .warmUp(selector)
-                .thenApply(once ->
-                        once.map(found -> new Selection(found.answer(), found.ranking(), nanos -> false, isOutdated)));
+    public CompletableFuture<Optional<SelectedHosts>> warmUp(SparqlSelector selector) {
+        return selections.warmUp(selector);
     }
 
-    private CompletableFuture<SemanticAnswer> resolveValues(SparqlSelector selector) {
+    @Override
+    public CompletableFuture<SemanticAnswer> lookUp(SparqlSelector selector, Urgency urgency) {
         requireRunnable(selector);
-        return isFirstUse(selector)
-                ? newValues
-                        .select(selector, new Lag())
-                        .thenCompose(once -> once.map(found -> CompletableFuture.completedFuture(found.answer()))
-                                .orElseGet(() -> resolve(selector)))
-                : resolve(selector);
+        if (closed) {
+            return CompletableFuture.failedFuture(closedFailure());
+        }
+        CompletableFuture<SelectedHosts> selected = lookups.select(selector, urgency, Lag.PATIENCE.toNanos());
+        CompletableFuture<SelectedHosts> inTime = selected.isDone()
+                ? selected
+                : new QueryDeadline(runtime.nanos(), runtime.config().inference()).limit(selected, runtime.timer());
+        CompletableFuture<SemanticAnswer> answer = inTime.thenApply(this::answerOf)
+                .exceptionallyCompose(error -> closed
+                                || Failures.isInvalidRequest(Failures.of(error))
+                                || Failures.of(error).isDueTo(ErrorCause.TIMEOUT)
+                        ? CompletableFuture.failedFuture(error)
+                        : runtime.whileOpen(() -> direct.answer(selector)));
+        return Futures.cancelling(selected, answer);
     }
 
-    @Override
-    public boolean isFirstUse(SparqlSelector selector) {
-        if (closed || liveQueries.find(selector).isPresent()) {
-            return false;
+    /** Unlike a call, a lookup fails if the registry refuses the copy. */
+    private SemanticAnswer answerOf(SelectedHosts hosts) {
+        hosts.lag().registryFailure().ifPresent(failure -> {
+            if (!Failures.isOutage(failure) && !Failures.isTooLarge(failure)) {
+                throw failure;
+            }
+        });
+        if (hosts.answer().freshness().stale()) {
+            runtime.calls().counters().servedStale(hosts.answer().freshness().age());
         }
-        liveQueries.noteOtherValues(runtime.nanos().getAsLong(), /* keepsOne= */ !data.hasPreparations());
-        return newValues.isFirstUse(selector);
+        return hosts.lag().mark(hosts.answer(), reasoningFailure(), runtime);
     }
 
     @Override
     public boolean isCatchingUp(HostQuery query, long nanos) {
         return !closed
-                && liveQueries
-                        .find(query)
-                        .filter(live -> live.isCatchingUp(nanos))
-                        .isPresent();
+                && (query instanceof MatchQuery match
+                        ? liveQueries
+                                .find(match)
+                                .filter(live -> live.isCatchingUp(nanos))
+                                .isPresent()
+                        : watches.stream()
+                                .anyMatch(watch -> watch.selector().equals(query) && watch.isCatchingUp(nanos)));
     }
 
-    private CompletableFuture<SemanticAnswer> resolve(HostQuery query) {
+    private CompletableFuture<SemanticAnswer> resolve(MatchQuery query) {
         if (closed) {
             return CompletableFuture.failedFuture(closedFailure());
         }
@@ -250,12 +254,11 @@ public final class CopyRuntime implements CopyEngine {
             return CompletableFuture.completedFuture(answer.get());
         }
         try {
-            if (live.query() instanceof MatchQuery query) {
-                ontologies
-                        .latest()
-                        .closure()
-                        .ifPresent(closure -> closure.concepts().resolve(query.pattern()));
-            }
+            ontologies
+                    .latest()
+                    .closure()
+                    .ifPresent(
+                            closure -> closure.concepts().resolve(live.query().pattern()));
         } catch (InvalidArgument e) {
             return CompletableFuture.failedFuture(e); // an unknown name needs no call
         }
@@ -268,19 +271,30 @@ public final class CopyRuntime implements CopyEngine {
     }
 
     @Override
-    public Subscription follow(HostQuery query, LiveQuery.Follower follower, BooleanSupplier isInUse) {
+    public Subscription follow(HostQuery query, LiveQuery.Follower follower) {
         if (closed) {
             throw closedFailure();
         }
+        return query instanceof SparqlSelector selector
+                ? watch(selector, follower)
+                : watch((MatchQuery) query, follower);
+    }
+
+    private Subscription watch(SparqlSelector selector, LiveQuery.Follower follower) {
+        SelectorWatch watch = new SelectorWatch(selector, follower, data, selections);
+        watches.add(watch);
+        watch.refreshSoon();
+        return () -> {
+            watches.remove(watch);
+            watch.close();
+            follower.delivery().closed();
+        };
+    }
+
+    private Subscription watch(MatchQuery query, LiveQuery.Follower follower) {
         LiveQuery live = liveQueries.follow(query, follower);
         Poll<Void> use = new Poll<>(
-                runtime.polling(),
-                FOLLOWER_USE_INTERVAL,
-                () -> isInUse.getAsBoolean()
-                        ? resolve(query).thenRun(() -> {})
-                        : CompletableFuture.completedFuture(null),
-                thread,
-                () -> {});
+                runtime.polling(), FOLLOWER_USE_INTERVAL, () -> resolve(query).thenRun(() -> {}), thread, () -> {});
         use.start();
         return () -> {
             use.close();
@@ -289,15 +303,12 @@ public final class CopyRuntime implements CopyEngine {
         };
     }
 
-    private LiveQuery newLiveQuery(HostQuery query) {
+    private LiveQuery newLiveQuery(MatchQuery query) {
         return new LiveQuery(runtime, query, ontologies.cacheKey(query), data, cache, reports, thread);
     }
 
     private void release(LiveQuery evicted) {
-        if (evicted.wasRead()) {
-            recentValues.remember(evicted);
-        }
-        runOnThread(() -> {
+        data.runOnThread(() -> {
             data.release(evicted.query());
             refresh(evicted.query()); // it may have been asked again meanwhile
         });
@@ -311,7 +322,7 @@ public final class CopyRuntime implements CopyEngine {
         nextReview = runtime.timer()
                 .after(
                         pause,
-                        () -> runOnThread(() -> {
+                        () -> data.runOnThread(() -> {
                             long beganNanos = runtime.nanos().getAsLong();
                             review().whenComplete((done, error) -> {
                                 if (error != null) {
@@ -323,42 +334,17 @@ public final class CopyRuntime implements CopyEngine {
                         }));
     }
 
-    /** Evicts the selectors that have lost their followers, so that the graph can be freed, and reports the recent values. */
+    /** Reports the recent values of selectors again, if the facts have changed. */
     public CompletionStage<Void> review() {
-        liveQueries.evictSelectors(live -> live.isAbandonedFor(REVIEW_PAUSE));
-        // Without a selector, judging the values would keep the graph alive for nobody.
-        return data.hasPreparations()
-                        || liveQueries.all().stream().anyMatch(live -> live.query() instanceof SparqlSelector)
-                ? recentValues.review(data.graphChanges(), liveQueries.all())
-                : CompletableFuture.completedFuture(null);
+        // Without a selector, selecting for the values would keep the graph alive for nobody.
+        return data.hasSelectors() ? recentValues.review(data.graphChanges()) : CompletableFuture.completedFuture(null);
     }
 
-    /** Finds the selection of a remembered value, without displacing a query that is in use. */
-    private CompletableFuture<QueryReports.Selected> judge(SparqlSelector selector) {
-        return liveQueries.find(selector).isPresent()
-                ? judgeByFollowing(selector)
-                : newValues
-                        .judge(selector)
-                        .thenCompose(once -> once.map(CompletableFuture::completedFuture)
-                                .orElseGet(() -> judgeByFollowing(selector)));
+    private CompletableFuture<QueryReports.Selected> selectForReport(SparqlSelector selector) {
+        return selections.selectForReport(selector);
     }
 
-    private CompletableFuture<QueryReports.Selected> judgeByFollowing(SparqlSelector selector) {
-        if (closed) {
-            return CompletableFuture.failedFuture(closedFailure());
-        }
-        LiveQuery live = liveQueries.start(selector);
-        return live.loaded()
-                .thenApplyAsync(
-                        done -> {
-                            liveQueries.evictSelectors(each -> each.equals(live) && !live.wasRead());
-                            return live.selected()
-                                    .orElseThrow(() -> new Unreachable("there is no current result of " + selector));
-                        },
-                        thread);
-    }
-
-    private void refresh(HostQuery query) {
+    private void refresh(MatchQuery query) {
         liveQueries.find(query).ifPresent(LiveQuery::refreshSoon);
     }
 
@@ -366,10 +352,6 @@ public final class CopyRuntime implements CopyEngine {
         if (!closed && !runtime.isClosed()) {
             log.warn("a semantic copy cannot follow the registry, and keeps trying: {}", cause.getMessage());
         }
-    }
-
-    private void runOnThread(Runnable task) {
-        new CoalescingTask(thread, runtime.timer(), task).request();
     }
 
     @Override
@@ -428,11 +410,13 @@ public final class CopyRuntime implements CopyEngine {
         runtime.removeCloseAction(closing);
         ontologies.close();
         tags.close();
-        if (!runtime.isClosed() && liveQueries.all().stream().anyMatch(LiveQuery::hasFollowers)) {
+        if (!runtime.isClosed()
+                && (!watches.isEmpty() || liveQueries.all().stream().anyMatch(LiveQuery::hasFollowers))) {
             log.warn("a semantic copy was closed before its callers, which keep their last hosts from now on");
         }
         liveQueries.all().forEach(LiveQuery::close);
-        runOnThread(data::close);
+        watches.forEach(SelectorWatch::close);
+        data.runOnThread(data::close);
         executor.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
     }
 }

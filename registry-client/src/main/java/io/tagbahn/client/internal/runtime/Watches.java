@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Starts the watches of a client. */
@@ -99,10 +98,10 @@ public final class Watches {
             CopyEngine copy,
             HostQuery query,
             Duration gracePeriod,
-            BooleanSupplier isInUse,
             WatchListener<SemanticAnswer> listener,
             BiConsumer<Ranking, Set<InstanceId>> beforeResult) {
-        retention.ifPresent(hosts -> hosts.judgeBy(entry -> copy.matches(query, entry)));
+        retention.ifPresent(
+                hosts -> hosts.judgeBy(entry -> query instanceof MatchQuery match && copy.matches(match, entry)));
         WatchListener<LiveQuery.Update> updates = new WatchListener<>() {
             @Override
             public void changed(LiveQuery.Update update) {
@@ -123,7 +122,7 @@ public final class Watches {
         };
         WatchDelivery<LiveQuery.Update> delivery =
                 new WatchDelivery<>(runtime.callbacks(), runtime.timer(), poll -> Optional.empty(), updates);
-        Subscription watch = copy.follow(query, new LiveQuery.Follower(delivery, gracePeriod), isInUse);
+        Subscription watch = copy.follow(query, new LiveQuery.Follower(delivery, gracePeriod));
         delivery.finishWith(runtime);
         return watch;
     }

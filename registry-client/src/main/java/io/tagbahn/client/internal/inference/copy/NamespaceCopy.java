@@ -8,10 +8,9 @@ import io.tagbahn.client.internal.inference.mirror.Lag;
 import io.tagbahn.client.internal.inference.mirror.Matches;
 import io.tagbahn.client.internal.inference.mirror.NamespaceTags;
 import io.tagbahn.client.internal.inference.mirror.ReadBarrier;
-import io.tagbahn.client.internal.inference.mirror.SelectorRuns;
-import io.tagbahn.client.internal.inference.selectors.FollowedSelector;
 import io.tagbahn.client.internal.inference.selectors.ProviderScan;
 import io.tagbahn.client.internal.inference.selectors.ProviderState;
+import io.tagbahn.client.internal.inference.selectors.ProviderState.Hosts;
 import io.tagbahn.client.internal.inference.selectors.StatePublisher;
 import io.tagbahn.client.internal.inference.selectors.VanishedProviders;
 import io.tagbahn.client.internal.transport.CoalescingTask;
@@ -19,21 +18,21 @@ import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.semantics.internal.matching.TagIndex;
-import io.tagbahn.semantics.internal.selection.FactGraph;
-import io.tagbahn.semantics.internal.selection.Providers;
+import io.tagbahn.semantics.internal.rules.PredicateSet;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -47,15 +46,15 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     static final Duration GRAPH_LINGER = Duration.ofMinutes(1);
 
     private final NamespaceTags tags;
-    private final Consumer<HostQuery> listener;
+    private final Consumer<MatchQuery> listener;
     private final Runnable statusListener;
     private final AtomicLong graphChanges;
     private final Supplier<Duration> gracePeriod;
     private final HostWatches watches;
     private final ReadBarrier barrier;
     private final CoalescingTask graphRelease;
-    private final Map<HostQuery, FollowedConcept> selections = new ConcurrentHashMap<>();
-    private final Map<HostQuery, FollowedSelector> selectors = new HashMap<>();
+    private final Map<MatchQuery, FollowedConcept> concepts = new ConcurrentHashMap<>();
+    private final FetchedData fetched;
 
     /** Present while the copy has selectors. */
     private volatile Optional<StatePublisher> states = Optional.empty();
@@ -69,7 +68,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
      */
     NamespaceCopy(
             NamespaceTags tags,
-            Consumer<HostQuery> listener,
+            Consumer<MatchQuery> listener,
             Runnable statusListener,
             AtomicLong graphChanges,
             Supplier<Duration> gracePeriod) {
@@ -81,6 +80,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         this.watches = new HostWatches(tags.client(), tags.thread());
         this.barrier = new ReadBarrier(tags, watches);
         tags.runs().withheld().watchWith(watches);
+        this.fetched = new FetchedData(this::startStates, tags.thread(), this::lingerIfUnused);
         this.graphRelease = new CoalescingTask(tags.thread(), tags.client().timer(), this::releaseGraph);
     }
 
@@ -106,20 +106,14 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     }
 
     /**
-     * Returns the result of a query, or empty if data is still on its way. The listener hears of every change to it until
-     * the query is {@linkplain #release released}.
+     * Returns the result of a query, or empty if data is still on its way. The listener hears of every change to it
+     * until the query is {@linkplain #release released}.
      *
      * @throws RegistryException if the data cannot be kept current
      */
-    Optional<Inferred> answer(HostQuery query, Lag lag) {
+    Optional<SemanticAnswer> match(MatchQuery query, Lag lag) {
         tags.thread().assertCurrent();
-        return query instanceof SparqlSelector selector
-                ? select(selector, lag)
-                : match((MatchQuery) query, lag).map(Inferred::new);
-    }
-
-    private Optional<SemanticAnswer> match(MatchQuery query, Lag lag) {
-        FollowedConcept selection = selections.computeIfAbsent(
+        FollowedConcept selection = concepts.computeIfAbsent(
                 query, first -> new FollowedConcept(query, tags, watches, barrier, () -> listener.accept(query)));
         Optional<RegistryException> failure = tags.entries().failure();
         if (failure.isPresent()) {
@@ -131,47 +125,72 @@ final class NamespaceCopy implements NamespaceTags.Listener {
                 .flatMap(index -> selection.answer(index, tags.entries().degradedReason(), lag));
     }
 
-    /** Once the tags are loaded, a failure of the registry is only noted in the lag. */
-    private Optional<Inferred> select(SparqlSelector selector, Lag lag) {
-        FollowedSelector followed = selectors.computeIfAbsent(
-                selector,
-                first -> new FollowedSelector(selector, tags, startStates(), () -> listener.accept(selector)));
-        tags.applyOntologies();
-        if (tags.index().isPresent()) {
-            return followed.answer(lag);
+    /**
+     * Selects from the present state, on the calling thread. Thread-safe.
+     *
+     * @return empty if the state lacks data, or if the providers need more than the effort of the run's pass
+     * @throws RegistryException if the query fails, or if the registry fails and no host is known
+     */
+    Optional<Inferred> select(SelectionRun run) {
+        ProviderState read = state().filter(run::canRead).orElse(null);
+        if (read == null) {
+            tags.entries().failure().filter(_ -> tags.index().isEmpty()).ifPresent(failure -> {
+                throw failure;
+            });
+            run.lacks(() -> fetchFacts(run));
+            return Optional.empty();
         }
-        tags.entries().failure().ifPresent(failure -> {
-            throw failure;
-        });
-        return Optional.empty();
+        return run.providersIn(tags.selectors(), read).flatMap(found -> withHosts(run, found, read));
     }
 
-    /** Finds the providers of a selector in a graph, or declines to. */
-    interface ProviderSearch {
-        Optional<Providers> find(SelectorRuns runs, FactGraph graph);
+    private void fetchFacts(SelectionRun run) {
+        run.follow(fetched, Set.of());
+        PredicateSet predicates = run.selector().predicates();
+        if (tags.runs()
+                .graph()
+                .filter(graph -> graph.queried().containsAll(predicates))
+                .isEmpty()) {
+            tags.runs().refusal(predicates).or(tags.runs()::failure).ifPresent(failure -> {
+                throw failure;
+            });
+        }
     }
 
-    /** Answers a selector on the calling thread, or returns empty if the state lacks its facts or hosts, or the search declines. Thread-safe. */
-    Optional<Inferred> selectOnce(SparqlSelector selector, ProviderSearch search, Lag lag) {
-        return state().filter(read -> read.covers(selector))
-                .flatMap(read -> search.find(tags.selectors(), read.graph().facts())
-                        .flatMap(providers -> withHosts(selector, providers, read, lag)));
-    }
-
-    private Optional<Inferred> withHosts(SparqlSelector selector, Providers providers, ProviderState read, Lag lag) {
-        // Hosts may have gone during a slow query.
-        ProviderState state = state().filter(
-                        latest -> latest.graph().run() == read.graph().run())
-                .orElse(read);
+    private Optional<Inferred> withHosts(SelectionRun run, QueryResults.Found found, ProviderState read) {
+        ProviderState state = stateAfterQuery(run, read);
+        Lag lag = run.lag();
         lag.add(state.lag());
-        ProviderScan scan = new ProviderScan(selector, providers, tags, state.tags(), state::hostsOf, lag);
-        return scan.lacksHosts() ? Optional.empty() : Optional.of(scan.result(state.catalogReason()));
+        ProviderScan scan;
+        if (found.graphRun() == state.graph().run()) {
+            scan = new ProviderScan(run.selector(), found.providers(), tags, state.tags(), state::hostsOf, lag);
+        } else {
+            QueryResults.Listing former = Objects.requireNonNullElseGet(
+                    found.listing().get(), () -> new QueryResults.Listing(state.tags(), state.hosts()));
+            lag.lacksChange(state.graph().changedNanos());
+            Function<String, Hosts> hostsOf =
+                    tag -> state.carryOver(tag, former.hosts(), this::find, () -> lag.isStaleSince(run.askedNanos()));
+            scan = new ProviderScan(run.selector(), found.providers(), tags, former.tags(), hostsOf, lag);
+        }
+        if (scan.lacksHosts()) {
+            run.lacks(() -> run.follow(fetched, scan.examinedTags()));
+        }
+        boolean isFirst = !run.hasAnswered();
+        return scan.mustWait(isFirst) ? Optional.empty() : Optional.of(scan.result(state.catalogReason(), isFirst));
+    }
+
+    /**
+     * Hosts may have gone during a query. If the graph has changed too, they stay for a moment, because the query has
+     * not seen their successors.
+     */
+    private ProviderState stateAfterQuery(SelectionRun run, ProviderState read) {
+        return state().filter(latest -> latest.graph().run() == read.graph().run()
+                        || tags.client().nanos().getAsLong() - run.askedNanos() >= Lag.PATIENCE.toNanos())
+                .orElse(read);
     }
 
     private StatePublisher startStates() {
         if (states.isEmpty()) {
-            states = Optional.of(
-                    new StatePublisher(tags, watches, barrier, selectors.values(), gracePeriod, this::stateChanged));
+            states = Optional.of(new StatePublisher(tags, watches, barrier, gracePeriod, this::stateChanged));
         }
         return states.get();
     }
@@ -183,7 +202,6 @@ final class NamespaceCopy implements NamespaceTags.Listener {
             graphRun = run;
         }
         statusListener.run();
-        selectors.keySet().forEach(listener);
     }
 
     /** Returns the state that the selectors read, if there is one. Thread-safe. */
@@ -197,13 +215,13 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     }
 
     /** Returns the former hosts of a query by concept that are known not to match it. */
-    Stream<InstanceId> disqualified(HostQuery query) {
-        return Stream.ofNullable(selections.get(query)).flatMap(concept -> concept.disqualified().stream());
+    Stream<InstanceId> disqualified(MatchQuery query) {
+        return Stream.ofNullable(concepts.get(query)).flatMap(concept -> concept.disqualified().stream());
     }
 
     /** Thread-safe. */
-    boolean matches(HostQuery query, String entry) {
-        return Stream.ofNullable(selections.get(query)).anyMatch(concept -> concept.matches(entry));
+    boolean matches(MatchQuery query, String entry) {
+        return Stream.ofNullable(concepts.get(query)).anyMatch(concept -> concept.matches(entry));
     }
 
     /** Follows the hosts that any values of a selector could select, until {@link #releaseCandidates}. */
@@ -213,6 +231,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
 
     void releaseCandidates(SparqlSelector selector) {
         states.orElseThrow().release(selector);
+        fetched.forget(selector);
         lingerIfUnused();
     }
 
@@ -226,14 +245,9 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     }
 
     /** Stops following a query. */
-    void release(HostQuery query) {
+    void release(MatchQuery query) {
         tags.thread().assertCurrent();
-        Optional.ofNullable(selections.remove(query)).ifPresent(FollowedConcept::close);
-        FollowedSelector followed = selectors.remove(query);
-        if (followed != null) {
-            followed.close();
-            lingerIfUnused();
-        }
+        Optional.ofNullable(concepts.remove(query)).ifPresent(FollowedConcept::close);
     }
 
     private void lingerIfUnused() {
@@ -270,16 +284,11 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     }
 
     @Override
-    public void providersChanged(SparqlSelector selector) {
-        listener.accept(selector);
-    }
-
-    @Override
     public void tagsChanged(TermClosure closure, List<String> added, List<String> removed) {
         tags.thread().assertCurrent();
-        if (!selections.isEmpty() && !(added.isEmpty() && removed.isEmpty())) {
+        if (!concepts.isEmpty() && !(added.isEmpty() && removed.isEmpty())) {
             TagIndex index = TagIndex.of(closure, Matches.parse(added));
-            selections.values().forEach(selection -> selection.tagsChanged(index, removed));
+            concepts.values().forEach(selection -> selection.tagsChanged(index, removed));
         }
     }
 
@@ -288,14 +297,18 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         tags.thread().assertCurrent();
         states.ifPresent(StatePublisher::statusChanged);
         statusListener.run();
-        selections.keySet().forEach(listener);
+        concepts.keySet().forEach(listener);
     }
 
     /** Returns whether the state of the selectors has a host. Thread-safe. */
     boolean lists(Instance host) {
-        return states.flatMap(known -> known.changes().watches().find(host.id()))
+        return find(host.id())
                 .filter(found -> found.address().equals(host.address()))
                 .isPresent();
+    }
+
+    private Optional<Instance> find(InstanceId id) {
+        return states.flatMap(known -> known.changes().watches().find(id));
     }
 
     void close() {

@@ -7,15 +7,17 @@ import io.tagbahn.client.internal.inference.reports.RepeatedSelections;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -40,9 +42,8 @@ public final class RecentValues {
     private final QueryReports reports;
     private final Function<SparqlSelector, CompletableFuture<QueryReports.Selected>> judge;
 
-    /** When each selector was last used. */
     @GuardedBy("this")
-    private final Map<SparqlSelector, Long> usedNanos = new HashMap<>();
+    private final Map<SparqlSelector, LongSupplier> lastUses = new LinkedHashMap<>();
 
     private volatile long reviewedChanges;
     private volatile OptionalLong cutoffMillis = OptionalLong.empty();
@@ -57,59 +58,37 @@ public final class RecentValues {
         this.judge = judge;
     }
 
-    /** Call it for a query that is evicted. */
-    public void remember(LiveQuery live) {
-        if (live.query() instanceof SparqlSelector selector) {
-            remember(selector, live.usedNanos());
+    /** @param lastUse supplies the time of the last use, which may be later than this call */
+    synchronized void remember(SparqlSelector selector, LongSupplier lastUse) {
+        lastUses.put(selector, lastUse);
+        if (lastUses.size() > VALUES_MAX + SURPLUS_MAX) {
+            var _ = lastUsedFirst();
         }
     }
 
-    synchronized void remember(SparqlSelector selector, long nanos) {
-        usedNanos.merge(selector, nanos, Math::max);
-        if (usedNanos.size() > VALUES_MAX + SURPLUS_MAX) {
-            forgetOldest();
+    /** Also forgets the values beyond the limit. */
+    private synchronized List<Use> lastUsedFirst() {
+        List<Use> uses = new ArrayList<>(lastUses.size());
+        lastUses.forEach((selector, nanos) -> uses.add(new Use(selector, nanos.getAsLong())));
+        uses.sort(Comparator.comparingLong(Use::nanos).reversed());
+        while (uses.size() > VALUES_MAX) {
+            lastUses.remove(uses.removeLast().selector());
         }
-    }
-
-    @GuardedBy("this")
-    private void forgetOldest() {
-        if (usedNanos.size() > VALUES_MAX) {
-            long[] times = usedNanos.values().stream()
-                    .mapToLong(Long::longValue)
-                    .sorted()
-                    .toArray();
-            usedNanos.values().removeIf(nanos -> nanos < times[times.length - VALUES_MAX]);
-        }
-    }
-
-    private synchronized List<Use> lastUsedFirst(Collection<LiveQuery> followed) {
-        forgetOldest();
-        Map<SparqlSelector, Long> all = new HashMap<>(usedNanos);
-        for (LiveQuery live : followed) {
-            if (live.query() instanceof SparqlSelector selector) {
-                all.put(selector, live.usedNanos());
-            }
-        }
-        return all.entrySet().stream()
-                .filter(use -> !use.getKey().values().isEmpty())
-                .map(use -> new Use(use.getKey(), use.getValue()))
-                .sorted(Comparator.comparingLong(Use::nanos).reversed())
-                .toList();
+        return uses;
     }
 
     /**
      * Reports the values again if that is due, one at a time. If a review fails, the next one repeats it.
      *
      * @param changes how often the facts have changed so far
-     * @param followed count besides the remembered values
      */
-    public CompletableFuture<Void> review(long changes, Collection<LiveQuery> followed) {
+    public CompletableFuture<Void> review(long changes) {
         boolean hasChanged = changes != reviewedChanges;
         CompletableFuture<Void> steps = CompletableFuture.completedFuture(null);
         if (!hasChanged && cutoffMillis.isEmpty()) {
             return steps;
         }
-        List<Use> uses = lastUsedFirst(followed);
+        List<Use> uses = lastUsedFirst();
         RepeatedSelections repeated = new RepeatedSelections();
         AtomicBoolean isCurrent = new AtomicBoolean(true);
         for (Use use : uses) {

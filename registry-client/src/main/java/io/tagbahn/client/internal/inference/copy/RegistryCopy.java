@@ -2,15 +2,15 @@
 package io.tagbahn.client.internal.inference.copy;
 
 import io.tagbahn.client.SemanticAnswer;
-import io.tagbahn.client.internal.inference.copy.NamespaceCopy.ProviderSearch;
 import io.tagbahn.client.internal.inference.mirror.Fallbacks;
 import io.tagbahn.client.internal.inference.mirror.Inferred;
 import io.tagbahn.client.internal.inference.mirror.Lag;
 import io.tagbahn.client.internal.inference.mirror.NamespaceTags;
 import io.tagbahn.client.internal.inference.mirror.OntologySource;
 import io.tagbahn.client.internal.inference.mirror.OwnerThread;
-import io.tagbahn.client.internal.inference.mirror.QueryQueue.Urgency;
+import io.tagbahn.client.internal.inference.mirror.QueryQueue;
 import io.tagbahn.client.internal.inference.selectors.VanishedProviders;
+import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.WatchUpdate;
@@ -23,7 +23,6 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.closure.TermClosure;
@@ -31,6 +30,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -65,18 +66,21 @@ public final class RegistryCopy {
     private final ClientContext runtime;
     private final OntologySource source;
     private final OwnerThread thread;
-    private final Consumer<HostQuery> listener;
+    private final Consumer<MatchQuery> listener;
     private final NamespaceTags tags;
     private final NamespaceCopy own;
     private final Poll<OntologySource.Compiled> ontologies;
     private final Poll<Optional<List<Namespace>>> fallbackList;
     private final Map<Namespace, NamespaceCopy> fallbacks = new ConcurrentHashMap<>();
-    private final Map<HostQuery, Delegation> delegations = new HashMap<>();
+    private final Map<MatchQuery, Delegation> delegations = new HashMap<>();
     private final List<Preparation> preparations = new CopyOnWriteArrayList<>();
     private final CopyFailures failures;
     private final SelectionLog selectionLog;
     private final AtomicLong graphChanges = new AtomicLong();
-    private final AtomicLong stateChanges = new AtomicLong();
+    private final AtomicReference<CompletableFuture<Void>> nextChange =
+            new AtomicReference<>(new CompletableFuture<>());
+    private final Runnable stateListener;
+    private volatile boolean isClosed;
     /** The longest time for which a caller has retained vanished hosts. */
     private volatile Duration gracePeriod = Duration.ZERO;
 
@@ -84,16 +88,18 @@ public final class RegistryCopy {
     private volatile OptionalLong failingSinceNanos = OptionalLong.empty();
 
     /**
-     * @param listener called with each query whose result may have changed
-     * @param allChanged called if the result of any query may have changed
+     * @param listener called with each query by concept whose result may have changed
+     * @param allChanged called if the result of any such query may have changed
+     * @param stateListener called if any selection may have changed
      * @param failureLog called once for each cause that keeps the copy from following the registry
      */
     public RegistryCopy(
             ClientContext runtime,
             OntologySource source,
             NamespaceTags tags,
-            Consumer<HostQuery> listener,
+            Consumer<MatchQuery> listener,
             Runnable allChanged,
+            Runnable stateListener,
             Consumer<RegistryException> failureLog) {
         this.failures = new CopyFailures(failureLog);
         this.selectionLog = new SelectionLog(runtime.nanos());
@@ -102,13 +108,13 @@ public final class RegistryCopy {
         this.tags = tags;
         this.thread = tags.thread();
         this.listener = listener;
+        this.stateListener = stateListener;
         this.own = new NamespaceCopy(
                 tags,
                 listener,
                 () -> {
-                    stateChanges.incrementAndGet();
                     logInputFailures();
-                    completePreparations();
+                    stateChanged();
                 },
                 graphChanges,
                 this::gracePeriod);
@@ -117,11 +123,13 @@ public final class RegistryCopy {
             tags.applyOntologies();
             fallbacks.values().forEach(copy -> copy.tags().applyOntologies());
             allChanged.run();
+            stateChanged();
         });
         this.fallbackList = new Poll<>(runtime.polling(), POLL_EVERY, () -> Fallbacks.fetch(runtime), thread, () -> {
             dropFormerFallbacks();
             prepareFallbacks();
             allChanged.run();
+            stateChanged();
         });
     }
 
@@ -145,10 +153,42 @@ public final class RegistryCopy {
         return graphChanges.get();
     }
 
-    /** Returns a test of whether any state that selectors read has changed since this call. Thread-safe. */
-    public BooleanSupplier watchForChange() {
-        long before = stateChanges.get();
-        return () -> stateChanges.get() != before;
+    /** Completes at the next change of any state that selectors read. Thread-safe. */
+    CompletableFuture<Void> nextChange() {
+        return Objects.requireNonNull(nextChange.get());
+    }
+
+    private void stateChanged() {
+        Objects.requireNonNull(nextChange.getAndSet(new CompletableFuture<>())).complete(null);
+        completePreparations();
+        stateListener.run();
+    }
+
+    /** Returns whether the copy follows the candidates of any selector. Thread-safe. */
+    public boolean hasSelectors() {
+        return own.state().filter(state -> !state.queries().isEmpty()).isPresent();
+    }
+
+    /** Thread-safe, like the next four methods. */
+    ClientContext client() {
+        return runtime;
+    }
+
+    OwnerThread thread() {
+        return thread;
+    }
+
+    /** Runs a task on the copy's thread, even if its queue is full at first. */
+    public void runOnThread(Runnable task) {
+        new CoalescingTask(thread, runtime.timer(), task).request();
+    }
+
+    QueryQueue queue() {
+        return tags.selectors().queue();
+    }
+
+    boolean isClosed() {
+        return isClosed;
     }
 
     /** Returns whether any state that selectors read has a host. Thread-safe. */
@@ -193,81 +233,70 @@ public final class RegistryCopy {
      *
      * @throws RegistryException if the query is invalid, or if the data cannot be kept current
      */
-    Optional<Inferred> answer(HostQuery query, Lag lag) {
+    Optional<SemanticAnswer> answer(MatchQuery query, Lag lag) {
         thread.assertCurrent();
         try {
-            Optional<Inferred> answer = search(query, lag);
-            noteAge(lag);
-            failures.update(query, lag.registryFailure());
+            Optional<SemanticAnswer> answer = search(query, lag).map(Inferred::answer);
+            logFailure(query, Optional.empty());
             return answer;
         } catch (RuntimeException e) {
-            // An invalid query is reported to whoever asked it, and the reasoner logs its own failures.
-            failures.update(
-                    query,
-                    Optional.of(Failures.of(e))
-                            .filter(error -> Failures.isTooLarge(error) || !Failures.isInvalidRequest(error)));
+            logFailure(query, Optional.of(Failures.of(e)));
             throw e;
         }
     }
 
-    /** Marks an answer that comes from the state while the registry fails. Nothing is left of a deleted namespace. Thread-safe. */
-    private void noteAge(Lag lag) {
-        lag.registryFailure().ifPresent(failure -> {
+    /** Notes the outcome for a query. An invalid one is reported to whoever asked it, and the reasoner logs for itself. */
+    void logFailure(Object query, Optional<RegistryException> failure) {
+        failures.update(
+                query, failure.filter(error -> Failures.isTooLarge(error) || !Failures.isInvalidRequest(error)));
+    }
+
+    /** Makes one pass of a selection: over the client's namespace, and then over its fallbacks. Thread-safe. */
+    Optional<Inferred> select(SelectionRun run) {
+        lastOf(ontologies, run.lag()).ifPresent(OntologySource.Compiled::require);
+        Optional<Inferred> answer = own.select(run)
+                .flatMap(found -> needsFallback(found) ? selectInFallbacks(run, found) : Optional.of(found));
+        run.lag().registryFailure().ifPresent(failure -> {
             if (failure instanceof NotFound) {
-                throw failure;
+                throw failure; // nothing is left of a deleted namespace
             }
-            lag.isStaleSince(failingSinceNanos.orElseGet(runtime.nanos()));
+            run.lag().isStaleSince(failingSinceNanos.orElseGet(runtime.nanos()));
         });
+        return answer;
     }
 
-    /** Returns the value of a poll. If the poll fails, a selector goes on with the last one. Thread-safe. */
-    private static <T> Optional<T> valueOf(Poll<T> poll, HostQuery query, Lag lag) {
-        if (query instanceof SparqlSelector && poll.last().isPresent()) {
-            poll.failure().ifPresent(lag::registryFailed);
-            return poll.last();
+    /** Returns the value of a poll. If the poll fails, a selection goes on with the last one. */
+    private static <T> Optional<T> lastOf(Poll<T> poll, Lag lag) {
+        if (poll.last().isEmpty()) {
+            return poll.value();
         }
-        return poll.value();
+        poll.failure().ifPresent(lag::registryFailed);
+        return poll.last();
     }
 
-    /**
-     * Answers a selector from the present states, without following it. The result is empty if the states lack something that
-     * it needs. It completes at once if stored rows answer a call, and otherwise on a query's thread. Thread-safe.
-     */
-    CompletableFuture<Optional<Inferred>> selectOnce(SparqlSelector selector, Urgency urgency, Lag lag) {
-        if (own.state().filter(state -> state.covers(selector)).isEmpty()) {
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
-        long askedNanos = runtime.nanos().getAsLong();
-        Optional<Inferred> stored = urgency != Urgency.REFRESH ? selectFromStoredRows(selector, lag) : Optional.empty();
-        if (stored.isPresent()) {
-            return CompletableFuture.completedFuture(stored);
-        }
-        ProviderSearch query = (runs, graph) -> Optional.of(runs.select(selector, graph, askedNanos));
-        return tags.selectors().queue().submit(selector.text(), urgency, () -> selectOnce(selector, query, lag));
-    }
-
-    /** Filtering stored rows costs less than a change of threads. Without an answer, it leaves the marks and any error to the query. */
-    private Optional<Inferred> selectFromStoredRows(SparqlSelector selector, Lag lag) {
-        Lag marks = new Lag();
-        try {
-            Optional<Inferred> answer =
-                    selectOnce(selector, (runs, graph) -> runs.filterStoredRows(selector, graph), marks);
-            if (answer.isPresent()) {
-                lag.add(marks);
-                marks.consulted().forEach(lag::consulted);
-            }
-            return answer;
-        } catch (RegistryException e) {
+    private Optional<Inferred> selectInFallbacks(SelectionRun run, Inferred empty) {
+        Optional<Optional<List<Namespace>>> list = lastOf(fallbackList, run.lag());
+        if (list.isEmpty()) {
+            run.lacks(fallbackList::start);
             return Optional.empty();
         }
-    }
-
-    private Optional<Inferred> selectOnce(SparqlSelector selector, ProviderSearch search, Lag lag) {
-        ontologies.failure().ifPresent(lag::registryFailed);
-        Optional<Inferred> answer = own.selectOnce(selector, search, lag)
-                .flatMap(found ->
-                        needsFallback(found) ? selectInFallbacks(selector, found, search, lag) : Optional.of(found));
-        noteAge(lag);
+        Optional<Inferred> answer = Optional.of(list.get().isPresent() ? empty : Fallbacks.unsearched(empty));
+        for (Namespace name : list.get().orElse(List.of())) {
+            if (answer.filter(Fallbacks::continues).isEmpty()) {
+                break;
+            }
+            Inferred before = answer.get();
+            NamespaceCopy copy = fallbacks.get(name);
+            if (copy == null) {
+                run.lacks(() -> fallbackNames().stream()
+                        .filter(name::equals)
+                        .forEach(_ -> fallbacks.computeIfAbsent(name, this::startFallback)));
+                return Optional.empty();
+            } else if (copy.isNotAllowed()) {
+                return Optional.of(Fallbacks.unsearched(before));
+            }
+            answer = copy.select(run).map(next -> Fallbacks.combine(before, next));
+        }
         return answer;
     }
 
@@ -281,24 +310,22 @@ public final class RegistryCopy {
     }
 
     /** Returns the former hosts of a query by concept that are known not to match it. */
-    Set<InstanceId> disqualified(HostQuery query) {
+    Set<InstanceId> disqualified(MatchQuery query) {
         return copies().flatMap(copy -> copy.disqualified(query)).collect(Collectors.toSet());
     }
 
     /** Returns whether a query by concept, which the copy follows, would list the hosts of an entry. Thread-safe. */
-    public boolean matches(HostQuery query, String entry) {
+    public boolean matches(MatchQuery query, String entry) {
         return copies().anyMatch(copy -> copy.matches(query, entry));
     }
 
-    /** Returns the hosts of selectors that have vanished within a time. Thread-safe. */
-    Set<InstanceId> vanishedWithin(Duration time) {
-        return copies().flatMap(copy -> copy.vanished().stream())
-                .flatMap(known -> known.within(time))
-                .collect(Collectors.toSet());
+    /** Returns whether any host of a selector has vanished within a time. Thread-safe. */
+    boolean hasVanishedHosts(Duration time) {
+        return copies().flatMap(copy -> copy.vanished().stream()).anyMatch(known -> known.hasAny(time));
     }
 
     /** Returns the vanished hosts that a selector would choose, from the first namespace that has any. Thread-safe. */
-    CompletableFuture<Optional<LiveQuery.Update>> selectVanished(
+    CompletableFuture<Optional<Inferred>> selectVanished(
             SparqlSelector selector, Duration time, BooleanSupplier isWanted) {
         CompletableFuture<Optional<Inferred>> first = CompletableFuture.completedFuture(Optional.empty());
         Stream<NamespaceCopy> others = fallbackNames().stream().flatMap(name -> Stream.ofNullable(fallbacks.get(name)));
@@ -309,55 +336,28 @@ public final class RegistryCopy {
                     ? CompletableFuture.completedFuture(found)
                     : next.select(selector, time, isWanted));
         }
-        return first.thenApply(
-                found -> found.map(hosts -> new LiveQuery.Update(hosts.answer(), hosts.forCalls(), Set.of())));
+        return first;
     }
 
     private boolean needsFallback(Inferred found) {
         return runtime.config().fallback() && Fallbacks.continues(found);
     }
 
-    private Optional<Inferred> selectInFallbacks(
-            SparqlSelector selector, Inferred empty, ProviderSearch search, Lag lag) {
-        return valueOf(fallbackList, selector, lag).flatMap(list -> {
-            Optional<Inferred> answer = Optional.of(list.isPresent() ? empty : Fallbacks.unsearched(empty));
-            for (Namespace name : list.orElse(List.of())) {
-                if (answer.filter(Fallbacks::continues).isEmpty()) {
-                    break;
-                }
-                Inferred before = answer.get();
-                Optional<NamespaceCopy> copy = Optional.ofNullable(fallbacks.get(name));
-                if (copy.filter(NamespaceCopy::isNotAllowed).isPresent()) {
-                    return Optional.of(Fallbacks.unsearched(before));
-                }
-                answer = copy.flatMap(next -> next.selectOnce(selector, search, lag))
-                        .map(next -> Fallbacks.combine(before, next));
-            }
-            return answer;
-        });
-    }
-
-    private Optional<Inferred> search(HostQuery query, Lag lag) {
-        if (query instanceof SparqlSelector selector) {
-            // Before the first run, so that it needs no second one.
-            tags.runs().keepGraph(selector.predicates());
-        }
-        return valueOf(ontologies, query, lag).flatMap(compiled -> {
-            if (compiled.isDelegated() && query instanceof MatchQuery match) {
+    private Optional<Inferred> search(MatchQuery query, Lag lag) {
+        return ontologies.value().flatMap(compiled -> {
+            if (compiled.isDelegated()) {
                 own.release(query);
-                return watchInRegistry(query, match);
+                return watchInRegistry(query, query);
             }
             TermClosure closure = compiled.require();
-            if (query instanceof MatchQuery match) {
-                closure.concepts().resolve(match.pattern());
-            }
+            closure.concepts().resolve(query.pattern());
             return searchNamespaces(query, closure, lag)
                     .map(answer -> Fallbacks.checkUnambiguous(answer, query, closure));
         });
     }
 
-    private Optional<Inferred> searchNamespaces(HostQuery query, TermClosure closure, Lag lag) {
-        Optional<Inferred> answer = own.answer(query, lag);
+    private Optional<Inferred> searchNamespaces(MatchQuery query, TermClosure closure, Lag lag) {
+        Optional<Inferred> answer = own.match(query, lag).map(Inferred::new);
         if (answer.isEmpty()) {
             return answer;
         }
@@ -366,14 +366,15 @@ public final class RegistryCopy {
             return answer;
         }
         fallbackList.start();
-        return valueOf(fallbackList, query, lag)
+        return fallbackList
+                .value()
                 .flatMap(list -> list.isPresent()
                         ? searchFallbacks(query, closure, answer.get(), list.get(), lag)
                         : delegate(query, closure, answer.get()));
     }
 
     private Optional<Inferred> searchFallbacks(
-            HostQuery query, TermClosure closure, Inferred empty, List<Namespace> list, Lag lag) {
+            MatchQuery query, TermClosure closure, Inferred empty, List<Namespace> list, Lag lag) {
         Inferred answer = empty;
         int tried = 0;
         while (tried < list.size() && Fallbacks.continues(answer)) {
@@ -381,7 +382,7 @@ public final class RegistryCopy {
             if (copy.isNotAllowed()) {
                 return delegate(query, closure, answer);
             }
-            Optional<Inferred> next = copy.answer(query, lag);
+            Optional<Inferred> next = copy.match(query, lag).map(Inferred::new);
             if (next.isEmpty()) {
                 return next;
             }
@@ -393,9 +394,8 @@ public final class RegistryCopy {
 
     private NamespaceCopy startFallback(Namespace name) {
         Runnable statusListener = () -> {
-            stateChanges.incrementAndGet();
             logFallbackFailure(name);
-            completePreparations();
+            stateChanged();
         };
         NamespaceCopy copy = new NamespaceCopy(
                         tags.inNamespace(name), listener, statusListener, graphChanges, this::gracePeriod)
@@ -404,17 +404,14 @@ public final class RegistryCopy {
         return copy;
     }
 
-    private Optional<Inferred> delegate(HostQuery query, TermClosure closure, Inferred empty) {
-        if (!(query instanceof MatchQuery match)) {
-            return Optional.of(Fallbacks.unsearched(empty));
-        }
+    private Optional<Inferred> delegate(MatchQuery query, TermClosure closure, Inferred empty) {
         return source.infersLikeTheRegistry()
-                ? watchInRegistry(query, match)
-                : watchInRegistry(query, Fallbacks.forRegistry(match, closure))
-                        .map(found -> Fallbacks.rematch(empty, found, match, closure));
+                ? watchInRegistry(query, query)
+                : watchInRegistry(query, Fallbacks.forRegistry(query, closure))
+                        .map(found -> Fallbacks.rematch(empty, found, query, closure));
     }
 
-    private Optional<Inferred> watchInRegistry(HostQuery query, MatchQuery sent) {
+    private Optional<Inferred> watchInRegistry(MatchQuery query, MatchQuery sent) {
         Delegation delegation = delegations.get(query);
         if (delegation == null || !delegation.sent().equals(sent)) {
             endDelegation(query);
@@ -431,14 +428,14 @@ public final class RegistryCopy {
         return delegation.response().result().map(Inferred::new);
     }
 
-    private void endDelegation(HostQuery query) {
+    private void endDelegation(MatchQuery query) {
         Delegation delegation = delegations.remove(query);
         if (delegation != null) {
             delegation.response().close();
         }
     }
 
-    private void releaseFallbacks(HostQuery query, List<Namespace> needed) {
+    private void releaseFallbacks(MatchQuery query, List<Namespace> needed) {
         endDelegation(query);
         fallbacks.forEach((name, copy) -> {
             if (!needed.contains(name)) {
@@ -491,13 +488,8 @@ public final class RegistryCopy {
         }
     }
 
-    /** Thread-safe. */
-    public boolean hasPreparations() {
-        return !preparations.isEmpty();
-    }
-
     private void prepareFallbacks() {
-        if (hasPreparations()) {
+        if (!preparations.isEmpty()) {
             fallbackNames().forEach(name -> fallbacks.computeIfAbsent(name, this::startFallback));
             completePreparations();
         }
@@ -519,7 +511,7 @@ public final class RegistryCopy {
     }
 
     /** Stops following a query. */
-    public void release(HostQuery query) {
+    public void release(MatchQuery query) {
         thread.assertCurrent();
         failures.update(query, Optional.empty());
         own.release(query);
@@ -528,6 +520,8 @@ public final class RegistryCopy {
 
     public void close() {
         thread.assertCurrent();
+        isClosed = true;
+        stateChanged();
         ontologies.close();
         fallbackList.close();
         own.close();

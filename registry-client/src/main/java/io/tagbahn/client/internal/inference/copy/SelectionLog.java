@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,8 +37,17 @@ final class SelectionLog {
         this.windowStartNanos = nanos.getAsLong();
     }
 
-    /** A new value has no earlier answer, so its selection is logged unless one of the recent values had it too. */
-    synchronized void selected(SparqlSelector selector, List<String> providers) {
+    /**
+     * Logs a selection that differs from the last one of its values. That of new values is logged unless one of the
+     * recent values had it too.
+     */
+    synchronized void selected(SparqlSelector selector, @Nullable List<String> before, List<String> providers) {
+        if (before != null) {
+            if (!before.equals(providers)) {
+                changed(selector, providers);
+            }
+            return;
+        }
         if (recent.put(Objects.hash(selector.text(), providers), ++values) == null) {
             changed(selector, providers);
         }
@@ -46,7 +56,7 @@ final class SelectionLog {
         }
     }
 
-    synchronized void changed(SparqlSelector selector, List<String> providers) {
+    private void changed(SparqlSelector selector, List<String> providers) {
         if (nanos.getAsLong() - windowStartNanos >= WINDOW.toNanos()) {
             windowStartNanos = nanos.getAsLong();
             lines = 0;

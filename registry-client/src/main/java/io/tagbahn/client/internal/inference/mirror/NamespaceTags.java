@@ -11,7 +11,6 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.semantics.internal.matching.TagIndex;
 import io.tagbahn.semantics.internal.reasoning.TagReasoner;
@@ -51,9 +50,6 @@ public final class NamespaceTags implements CatalogMirror.Listener {
 
         /** Called if the closure, a failure, or the staleness or completeness of the tags may have changed. */
         void statusChanged();
-
-        /** Called if the result of a selector's query may have changed. */
-        void providersChanged(SparqlSelector selector);
     }
 
     private final ClientContext client;
@@ -102,12 +98,7 @@ public final class NamespaceTags implements CatalogMirror.Listener {
         this.entries = new CatalogMirror(
                 this.client.unrecorded().polling(), client.config().inference(), this);
         this.runs = new ReasonerRuns(client, thread, pace, this);
-        this.selectors = new SelectorRuns(
-                client,
-                thread,
-                runs,
-                answered,
-                selector -> listener.ifPresent(follower -> follower.providersChanged(selector)));
+        this.selectors = new SelectorRuns(client, thread, runs, answered);
         this.notifyTask = new CoalescingTask(thread, client.timer(), () -> listener.ifPresent(Listener::statusChanged));
         this.index = TagIndex.empty(TermClosure.empty()).withNames(entries::contains);
         this.indexOfGraph = index;

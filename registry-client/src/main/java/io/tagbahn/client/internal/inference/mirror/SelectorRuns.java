@@ -23,8 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,24 +43,16 @@ public final class SelectorRuns {
     /** The thread of a call may be an event loop. */
     private static final Duration FILTER_TIME_MAX = Duration.ofMillis(10);
 
-    /** How often a followed query runs if it has {@code NOW()}. */
-    private static final Duration CLOCK_TICK = Duration.ofMillis(250);
-
     /** Stands for the text of all queries that are being stored. They take turns, and do not wait behind the runs that they would save. */
     private static final String STORING = "";
 
-    private record Run(
-            Backlog backlog,
-            ReasonerRuns.Graph graph,
-            CompletableFuture<Providers> work,
-            CompletableFuture<Void> done) {}
+    private record Run(Backlog backlog, ReasonerRuns.Graph graph, CompletableFuture<Void> done) {}
 
     private final ClientContext client;
     private final OwnerThread thread;
     private final QueryQueue queue;
     private final ReasonerRuns reasoner;
     private final AnsweredQueries answered;
-    private final Consumer<SparqlSelector> listener;
 
     /** Least recently used first. */
     private final Map<SparqlSelector, Result> results = new LinkedHashMap<>(16, 0.75f, true);
@@ -70,19 +60,12 @@ public final class SelectorRuns {
     /** The number of values in the largest result so far, by which the memory of all is estimated. */
     private int largestResult = 1;
 
-    /** @param listener called with a selector whose result should be read again */
-    SelectorRuns(
-            ClientContext client,
-            OwnerThread thread,
-            ReasonerRuns reasoner,
-            AnsweredQueries answered,
-            Consumer<SparqlSelector> listener) {
+    SelectorRuns(ClientContext client, OwnerThread thread, ReasonerRuns reasoner, AnsweredQueries answered) {
         this.answered = answered;
         this.client = client;
         this.thread = thread;
         this.queue = new QueryQueue(client);
         this.reasoner = reasoner;
-        this.listener = listener;
     }
 
     /** Returns the result of a query if it is a selector, and makes the reasoner keep its graph from then on. */
@@ -92,20 +75,12 @@ public final class SelectorRuns {
             reasoner.request(PredicateSet.NONE);
             return Optional.empty();
         }
-        Result result =
-                results.computeIfAbsent(selector, first -> new Result(selector, reasoner::graph, Urgency.AWAITED));
+        Result result = results.computeIfAbsent(selector, Result::new);
         reasoner.keepGraph(result.predicates);
         while (results.size() > Math.min(RESULTS_MAX, 1 + PROVIDERS_MAX / largestResult)) {
             results.remove(results.keySet().iterator().next());
         }
         return Optional.of(result);
-    }
-
-    /** Returns a new result for a copy, whose graph may be older than the reasoner's. */
-    public Result follow(SparqlSelector selector, Supplier<Optional<ReasonerRuns.Graph>> graphs) {
-        Result result = new Result(selector, graphs, Urgency.REFRESH);
-        result.followClock();
-        return result;
     }
 
     private long presentRun() {
@@ -214,14 +189,12 @@ public final class SelectorRuns {
         queue.close();
     }
 
-    /** The providers of one selector. Reading an outdated result starts the query again. */
+    /** The providers of one selector of an index. Reading an outdated result starts the query again. */
     public final class Result {
         private static final long NO_RUN = -1;
 
         private final SparqlSelector selector;
         private final PredicateSet predicates;
-        private final Supplier<Optional<ReasonerRuns.Graph>> graphs;
-        private final Urgency ofLaterRuns;
         private final ReasonerPace pace = new ReasonerPace(client.nanos().getAsLong());
         private Optional<Providers> providers = Optional.empty();
         private Optional<InvalidArgument> failure = Optional.empty();
@@ -229,39 +202,16 @@ public final class SelectorRuns {
         /** The run of the reasoner on whose graph the query last ended. */
         private long graphRun = NO_RUN;
 
-        private long providersRun = NO_RUN;
         private @Nullable Run pending;
-        private boolean isAbandoned;
 
-        private Result(SparqlSelector selector, Supplier<Optional<ReasonerRuns.Graph>> graphs, Urgency ofLaterRuns) {
+        private Result(SparqlSelector selector) {
             this.selector = selector;
             this.predicates = selector.predicates();
-            this.graphs = graphs;
-            this.ofLaterRuns = ofLaterRuns;
         }
 
         /** Returns the graph if it has all statements with the query's predicates. */
         private Optional<ReasonerRuns.Graph> graph() {
-            return graphs.get().filter(built -> built.queried().containsAll(predicates));
-        }
-
-        /** Returns the run of the reasoner in whose graph the last providers were found. */
-        public long providersRun() {
-            return providersRun;
-        }
-
-        /** Returns whether the last providers or the next ones come from the graph of a run. */
-        public boolean uses(long run) {
-            return run == providersRun
-                    || (pending != null && run == pending.graph().run());
-        }
-
-        /** Skips a run that has not started. */
-        public void abandon() {
-            isAbandoned = true;
-            if (pending != null) {
-                pending.work().cancel(false);
-            }
+            return reasoner.graph().filter(built -> built.queried().containsAll(predicates));
         }
 
         /** Returns why no run has built a graph for this query, unless that is only a matter of time. */
@@ -290,13 +240,6 @@ public final class SelectorRuns {
 
         private boolean readsNewGraph() {
             return pending != null && pending.graph().run() != graphRun;
-        }
-
-        private void followClock() {
-            if (selector.lacksTime() && !isAbandoned && !queue.isClosed()) {
-                repeatAtPresentTime();
-                client.polling().after(CLOCK_TICK, () -> runOnThread(this::followClock));
-            }
         }
 
         /** Runs a query that has {@code NOW()} on the same graph again. */
@@ -362,23 +305,14 @@ public final class SelectorRuns {
             RunCost cost = new RunCost(client);
             CompletableFuture<Providers> work = queue.submit(
                     selector.text(),
-                    graphRun == NO_RUN ? Urgency.AWAITED : ofLaterRuns,
+                    Urgency.AWAITED,
                     () -> cost.measure(() -> select(selector, graph.facts(), backlog.sinceNanos())));
-            Run run = new Run(backlog, graph, work, new CompletableFuture<>());
+            Run run = new Run(backlog, graph, new CompletableFuture<>());
             pending = run;
             CompletionStage<Providers> ended = work;
             ended.whenComplete((found, error) -> runOnThread(() -> {
-                if (!work.isCancelled()) {
-                    // The passing of time rarely changes anything.
-                    boolean isNews =
-                            graph().filter(latest -> latest.run() == graphRun).isEmpty()
-                                    || !providers.equals(Optional.ofNullable(found));
-                    finish(graph.run(), cost, found, error);
-                    run.done().complete(null);
-                    if (isNews) {
-                        listener.accept(selector);
-                    }
-                }
+                finish(graph.run(), cost, found, error);
+                run.done().complete(null);
             }));
         }
 
@@ -387,7 +321,6 @@ public final class SelectorRuns {
             graphRun = run;
             if (found != null) {
                 providers = Optional.of(found);
-                providersRun = run;
                 failure = Optional.empty();
                 largestResult = Math.max(
                         largestResult,
@@ -409,16 +342,13 @@ public final class SelectorRuns {
         private void fail(Throwable cause, RunCost cost) {
             InvalidArgument reason = asInvalidQuery(selector, cause);
             setFailure(reason);
-            long nowNanos = client.nanos().getAsLong();
             cost.chargeTo(pace);
-            client.polling().after(pace.delay(nowNanos), () -> runOnThread(() -> listener.accept(selector)));
             client.polling()
                     .after(
                             OntologyMirror.REASONING_RETRY,
                             () -> runOnThread(() -> {
                                 if (failure.equals(Optional.of(reason))) {
                                     graphRun = NO_RUN;
-                                    listener.accept(selector);
                                 }
                             }));
         }

@@ -140,10 +140,15 @@ public final class QueryReports {
         }
     }
 
-    /** Notes the answer to values that are not followed. Most of them repeat a selection that the registry already has. */
-    public void usedOnce(SparqlSelector selector, Selected selected) {
+    /**
+     * Notes a new selection. Most of those for new values repeat one that the registry already has.
+     *
+     * @param isRepeated whether the values had an earlier one, whose report this one must replace
+     */
+    public void selected(SparqlSelector selector, Selected selected, boolean isRepeated) {
         Source source = () -> Optional.of(selected);
-        if (!repeated.isRedundant(selector, selected, runtime.nanos().getAsLong())) {
+        if ((isRepeated && usages.containsKey(selector))
+                || !repeated.isRedundant(selector, selected, runtime.nanos().getAsLong())) {
             synchronized (this) {
                 used(selector, source);
                 Optional.ofNullable(usages.get(selector)).ifPresent(usage -> usage.wasEverSent = true);

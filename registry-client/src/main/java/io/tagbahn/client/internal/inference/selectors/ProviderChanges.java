@@ -275,13 +275,11 @@ public final class ProviderChanges {
      * Drops the hosts that have gone, once their successors are in the answers.
      *
      * @param lag receives this class's reasons why the answers may be stale
-     * @param areQueriesBehind whether a followed selector has yet to read the state's graph
      */
-    void dropDeparted(Lag lag, boolean areQueriesBehind) {
+    void dropDeparted(Lag lag) {
         if (moves.values()
-                .removeIf(move -> move.departure()
-                        .filter(left -> areQueriesBehind ? left.isOverdue() : !left.isHeld())
-                        .isPresent())) {
+                .removeIf(
+                        move -> move.departure().filter(left -> !left.isHeld()).isPresent())) {
             listener.run(); // removals may have waited for them
         }
         order.noteLag(lag);

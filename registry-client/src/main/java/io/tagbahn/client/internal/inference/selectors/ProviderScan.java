@@ -48,6 +48,7 @@ public final class ProviderScan implements TaggedHosts {
     private DegradedReason reason = DegradedReason.NONE;
     private Optional<RegistryException> notReady = Optional.empty();
     private boolean hasUnknownTags;
+    private boolean hasSkippedTags;
     private boolean hasFailedWatches;
 
     /** The rank of the best provider whose hosts are on their way. */
@@ -86,7 +87,7 @@ public final class ProviderScan implements TaggedHosts {
         ProviderState.Hosts hosts = hostsOf.apply(tag);
         if (hosts.status() == ProviderState.Status.UNKNOWN
                 && lag.registryFailure().isPresent()) {
-            hasFailedWatches = true; // an outage must not fill the watches with tags that cannot be fetched
+            hasSkippedTags = true; // an outage must not fill the watches with tags that cannot be fetched
             return List.of();
         }
         examined.add(tag);
@@ -134,7 +135,7 @@ public final class ProviderScan implements TaggedHosts {
         awaitedRank = OptionalInt.of(awaitedRank.orElse(rank));
     }
 
-    Set<String> examinedTags() {
+    public Set<String> examinedTags() {
         return examined;
     }
 
@@ -143,8 +144,16 @@ public final class ProviderScan implements TaggedHosts {
         return awaitedRank.isPresent() && lag.registryFailure().isEmpty();
     }
 
+    /**
+     * Returns whether the selection should wait for hosts that are on their way. A later one does not wait for backups
+     * or additional hosts, because it may have to remove others.
+     */
+    public boolean mustWait(boolean isFirst) {
+        return isFirst ? lacksHosts() : isUndecided() && (ProviderRanking.hasLimit(selector) || !canTakeCalls());
+    }
+
     /** Returns whether a provider whose hosts are on their way could be among the selected ones. */
-    boolean isUndecided() {
+    private boolean isUndecided() {
         List<RankedProvider> selected = ranking.selected();
         return lacksHosts()
                 && selector.limit() > 0
@@ -158,10 +167,17 @@ public final class ProviderScan implements TaggedHosts {
                 .anyMatch(provider -> provider.availability().isBetterThan(Availability.NO_CALLS));
     }
 
-    /** @throws RegistryException if providers match, but none has a known host because the registry is failing */
-    public Inferred result(DegradedReason catalogReason) {
-        if (ranking.examined().isEmpty() && hasFailedWatches) {
-            throw lag.registryFailure().or(() -> notReady).orElseThrow();
+    /**
+     * @param isFirst false if an earlier selection has shown which hosts the failing watches had
+     * @throws RegistryException if providers match, but none has a known host because the registry is failing
+     */
+    public Inferred result(DegradedReason catalogReason, boolean isFirst) {
+        if (ranking.examined().isEmpty() && (hasSkippedTags || hasFailedWatches)) {
+            RegistryException failure = lag.registryFailure().or(() -> notReady).orElseThrow();
+            if (hasSkippedTags || isFirst) {
+                throw failure;
+            }
+            lag.registryFailed(failure);
         }
         lag.consulted(new Consulted(source, providers, examined.size(), tags.descriptions()));
         return Inferred.of(ranking, tags.index().closure().version(), reason.worst(catalogReason));

@@ -6,12 +6,17 @@ import io.tagbahn.client.internal.inference.mirror.Lag;
 import io.tagbahn.client.internal.inference.mirror.ReasonerRuns;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.local.PersistentMap;
 import io.tagbahn.semantics.internal.ranking.ProviderTags;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /**
  * What every selector of a copy reads in one namespace: a graph, and the hosts of that graph's providers. An answer depends
@@ -63,6 +68,34 @@ public record ProviderState(
 
     public Hosts hostsOf(String tag) {
         return hosts.getOrDefault(tag, Hosts.UNKNOWN);
+    }
+
+    /**
+     * Returns the hosts of a tag for the providers of a former graph. Those of its hosts that are still registered stay,
+     * even if they have other tags now. A new host that disagrees with others is left out, because the former graph would
+     * judge it by their statements.
+     *
+     * @param onDeparture called if a host has gone, whose successor only this state's graph may have
+     */
+    public Hosts carryOver(
+            String tag,
+            PersistentMap<String, Hosts> formerHosts,
+            Function<InstanceId, Optional<Instance>> registered,
+            Runnable onDeparture) {
+        Hosts former = formerHosts.getOrDefault(tag, Hosts.UNKNOWN);
+        Hosts present = hostsOf(tag);
+        if (former.equals(present) || former.status() == Status.UNKNOWN) {
+            return present;
+        }
+        Map<InstanceId, Instance> kept = new LinkedHashMap<>();
+        for (Instance host : former.found().instances()) {
+            registered.apply(host.id()).ifPresentOrElse(found -> kept.put(found.id(), found), onDeparture);
+        }
+        present.found().instances().stream()
+                .filter(host -> !graph.facts().disputes().involves(host.id()))
+                .forEach(host -> kept.put(host.id(), host));
+        Hosts marks = present.status() == Status.UNKNOWN || present.status() == Status.VACANT ? former : present;
+        return marks.with(List.copyOf(kept.values()), marks.status(), marks.sinceNanos());
     }
 
     /** Returns whether the state follows a selector's candidates, and has the facts that its values need. */

@@ -21,7 +21,6 @@ import io.tagbahn.semantics.internal.ranking.FactHosts;
 import io.tagbahn.semantics.internal.ranking.ProviderTags;
 import io.tagbahn.semantics.internal.selection.Disputes;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -160,7 +159,6 @@ public final class StatePublisher {
     private record Query(SparqlSelector selector, int users) {}
 
     private final NamespaceTags tags;
-    private final Collection<FollowedSelector> followed;
     private final Runnable listener;
     private final CoalescingTask updateTask;
     private final CoalescingTask tickTask;
@@ -187,12 +185,10 @@ public final class StatePublisher {
             NamespaceTags tags,
             HostWatches hostWatches,
             ReadBarrier barrier,
-            Collection<FollowedSelector> followed,
             Supplier<Duration> gracePeriod,
             Runnable listener) {
         this.gracePeriod = gracePeriod;
         this.vanished = new VanishedProviders(tags, listener);
-        this.followed = followed;
         this.tags = tags;
         this.listener = listener;
         this.updateTask = new CoalescingTask(tags.thread(), tags.client().timer(), this::update);
@@ -256,8 +252,8 @@ public final class StatePublisher {
                                         || !hosts.found().instances().isEmpty()));
     }
 
-    /** Replaces the tags that a followed selector keeps watched. */
-    void repin(Set<String> before, Set<String> after) {
+    /** Replaces the tags that are watched on demand for a selection. */
+    public void repin(Set<String> before, Set<String> after) {
         if (!before.equals(after)) {
             watches.repin(before, after, /* isOnDemand= */ true);
             isEvictionDue = true;
@@ -336,9 +332,7 @@ public final class StatePublisher {
             lag.lacksChange(next.sinceNanos);
         }
         Set<InstanceId> leaving = changes.leaving(lag);
-        ReasonerRuns.Graph latest =
-                stage.factHosts.isEmpty() ? stage.judged : stage.graphFor(watches.snapshot(), leaving);
-        changes.dropDeparted(lag, followed.stream().anyMatch(selector -> selector.isBehind(latest)));
+        changes.dropDeparted(lag);
         PersistentMap<String, Hosts> hosts = watches.snapshot();
         Set<String> ready = queries.keySet().stream()
                 .filter(text -> tags.entries().failure().isPresent() || !stage.lacksFactHosts(text))

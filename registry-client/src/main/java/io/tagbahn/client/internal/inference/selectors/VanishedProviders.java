@@ -141,9 +141,9 @@ public final class VanishedProviders {
         }
     }
 
-    /** Returns the hosts that have vanished within a time. Thread-safe. */
-    public Stream<InstanceId> within(Duration gracePeriod) {
-        return entriesWithin(gracePeriod).map(entry -> entry.host().id());
+    /** Returns whether any host has vanished within a time. Thread-safe. */
+    public boolean hasAny(Duration gracePeriod) {
+        return entriesWithin(gracePeriod).findAny().isPresent();
     }
 
     private Stream<Entry> entriesWithin(Duration gracePeriod) {
@@ -154,7 +154,7 @@ public final class VanishedProviders {
     /** Returns the ranking of the vanished hosts, or empty if the selector chooses none of them. Thread-safe. */
     public CompletableFuture<Optional<Inferred>> select(
             SparqlSelector selector, Duration gracePeriod, BooleanSupplier isWanted) {
-        if (within(gracePeriod).findAny().isEmpty()) {
+        if (!hasAny(gracePeriod)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         long askedNanos = tags.client().nanos().getAsLong();
@@ -206,7 +206,7 @@ public final class VanishedProviders {
         for (ProviderState state : statesOf(vanished, selector)) {
             ProviderScan scan = search.scan(state, vanished, search::qualifies);
             if (scan.canTakeCalls()) {
-                return Optional.of(scan.result(state.catalogReason()));
+                return Optional.of(scan.result(state.catalogReason(), /* isFirst= */ true));
             }
         }
         return Optional.empty();

@@ -12,8 +12,8 @@ import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** The mark of a copy that is not following the catalog, in virtual time. */
@@ -21,15 +21,15 @@ class CatalogLagTest {
 
     private final SimulatedInference client = new SimulatedInference(rules(""));
 
-    private SemanticAnswer answerAfter(LiveQuery query, int millis) {
+    private SemanticAnswer answerAfter(Supplier<SemanticAnswer> query, int millis) {
         client.timer.run(Duration.ofMillis(millis));
-        return query.answer(Optional.empty()).orElseThrow();
+        return query.get();
     }
 
     @Test
     void copyFindsNewProvidersWhileItsNodeLoadsTheCatalog() {
         client.node.register(1, provider("acme", 1));
-        LiveQuery fast = client.follow(FAST_PAYMENT);
+        var fast = client.follow(FAST_PAYMENT);
         client.node.offersAdditions = true;
         client.node.catalogReloaded = new CompletableFuture<>();
         client.timer.run(Duration.ofSeconds(20));
@@ -44,7 +44,7 @@ class CatalogLagTest {
     @Test
     void answersStayStaleUntilTheyHaveTheProvidersThatTheCopyMissed() {
         client.node.register(1, provider("acme", 1));
-        List<LiveQuery> queries = List.of(
+        List<Supplier<SemanticAnswer>> queries = List.of(
                 client.follow(FAST_PAYMENT),
                 client.follow(SparqlSelector.parse("SELECT ?provider { ?provider <" + NS + "settlementDays> 1 }")));
         client.node.catalogReloaded = new CompletableFuture<>();
@@ -68,7 +68,7 @@ class CatalogLagTest {
     @Test
     void answersAreStaleFromHalfASecondAfterThePositionExpiredUntilTheCopyHasResumed() {
         client.node.register(1, provider("acme", 1));
-        LiveQuery fast = client.follow(FAST_PAYMENT);
+        var fast = client.follow(FAST_PAYMENT);
 
         client.node.catalogReloaded = new CompletableFuture<>();
         assertThat(answerAfter(fast, 400).freshness().stale()).isFalse();

@@ -66,7 +66,7 @@ class ExpiryTest {
     @Test
     void passingTimeNeitherNotifiesAWatchNorMakesItsAnswerStale() {
         AtomicReference<LiveQuery.Update> last = inference.watch(CERTIFIED);
-        LiveQuery live = inference.follow(CERTIFIED.withTies());
+        var live = inference.follow(CERTIFIED.withTies());
         LiveQuery.Update first = last.get();
 
         inference.throughout(
@@ -109,7 +109,7 @@ class ExpiryTest {
 
     @Test
     void queryStopsRunningOnceItIsReleased() {
-        inference.followBriefly(CERTIFIED);
+        inference.startWatch(CERTIFIED, Duration.ZERO, update -> {}).close();
         inference.timer.run(Duration.ofSeconds(1));
         int queries = inference.queriesStarted;
 

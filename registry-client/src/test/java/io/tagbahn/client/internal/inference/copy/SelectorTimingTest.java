@@ -12,15 +12,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.TestShop;
 import io.tagbahn.client.internal.inference.index.RegistryIndex;
-import io.tagbahn.client.internal.inference.mirror.Lag;
 import io.tagbahn.client.internal.inference.mirror.QueryQueue;
+import io.tagbahn.client.internal.inference.reports.QueryReports;
 import io.tagbahn.client.internal.inference.reports.RepeatedSelections;
+import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.ReasoningLimits;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,7 +42,7 @@ class SelectorTimingTest {
 
     @Test
     void queryRunsAgainOnlyAfterAFactHasChanged() {
-        LiveQuery live = client.follow(cheapest(1));
+        var live = client.follow(cheapest(1));
         client.node.register(3, offer("acme", 10));
         client.node.register(4, NS + "other");
         client.timer.run(Duration.ofSeconds(10));
@@ -82,23 +82,20 @@ class SelectorTimingTest {
     void graphIsKeptOnlyWhileThereIsASelector() {
         Supplier<Boolean> hasGraph = () -> client.await(
                 CompletableFuture.supplyAsync(() -> client.tags.runs().graph().isPresent(), client.tags.thread()));
-        NamespaceCopy copy =
-                new NamespaceCopy(client.tags, query -> {}, () -> {}, new AtomicLong(), () -> Duration.ZERO).start();
-        client.await(client.tags.loaded());
+        client.follow(MatchQuery.parse(NS + "payment"));
         assertThat(hasGraph.get()).isFalse();
 
-        client.tags.thread().execute(() -> copy.answer(cheapest(1), new Lag()));
-        client.timer.run(SECOND);
+        SelectorWatch watch = client.startWatch(cheapest(1), Duration.ZERO, update -> {});
         assertThat(hasGraph.get()).isTrue();
 
-        client.tags.thread().execute(() -> copy.release(cheapest(1)));
+        watch.close();
         client.timer.run(NamespaceCopy.GRAPH_LINGER.plus(SECOND));
         assertThat(hasGraph.get()).isFalse();
     }
 
     @Test
     void cheapestHostKeepsAllCallsWhileASlowQueryReadsNewDescriptions() {
-        LiveQuery live = client.follow(cheapest(1));
+        var live = client.follow(cheapest(1));
         Runnable check = () -> assertThat(ports(answer(live))).containsExactly(1);
         client.queryTime = Duration.ofSeconds(2);
 
@@ -114,11 +111,14 @@ class SelectorTimingTest {
     @Test
     void laterValuesShareOneReportForEachSelection() {
         RepeatedSelections repeated = new RepeatedSelections();
-        LiveQuery live = client.follow(cheapest(1));
+        SelectorWatch watch = client.startWatch(cheapest(1), Duration.ZERO, update -> {});
+        Supplier<QueryReports.Selected> selected = () -> watch.last()
+                .map(hosts -> new QueryReports.Selected(hosts.answer().matches(), hosts.lag()))
+                .orElseThrow();
         SparqlSelector cheapest = cheapest(1);
         Supplier<Long> reportsOfManyValues = () -> IntStream.range(0, 200)
-                .filter(i -> !repeated.isRedundant(
-                        cheapest.with("max", 100 + i), live.selected().orElseThrow(), client.timer.getAsLong()))
+                .filter(i ->
+                        !repeated.isRedundant(cheapest.with("max", 100 + i), selected.get(), client.timer.getAsLong()))
                 .count();
         assertThat(reportsOfManyValues.get()).isEqualTo(101);
 
@@ -131,7 +131,7 @@ class SelectorTimingTest {
 
     @Test
     void failoverWaitsForNeitherTheReasonerNorTheQuery() {
-        LiveQuery live = client.follow(cheapest(1));
+        var live = client.follow(cheapest(1));
         client.runTime = Duration.ofSeconds(30);
 
         client.node.remove(1);
@@ -160,7 +160,7 @@ class SelectorTimingTest {
 
     @Test
     void queryThatBeginsToFailKeepsItsProvidersUntilItRecovers() {
-        LiveQuery live = client.follow(cheapest(1));
+        var live = client.follow(cheapest(1));
         client.queryTime = Duration.ofSeconds(4);
         client.node.register(3, offer("wire", 5));
         client.timer.run(Duration.ofSeconds(6));

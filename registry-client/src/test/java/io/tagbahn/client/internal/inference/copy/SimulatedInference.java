@@ -6,16 +6,18 @@ import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SimulatedClient;
 import io.tagbahn.client.SteppedTimer;
 import io.tagbahn.client.TokenSource;
+import io.tagbahn.client.WatchListener;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
 import io.tagbahn.client.internal.cache.MissingHosts;
 import io.tagbahn.client.internal.inference.index.RegistryIndex;
-import io.tagbahn.client.internal.inference.mirror.Lag;
 import io.tagbahn.client.internal.inference.mirror.NamespaceTags;
 import io.tagbahn.client.internal.inference.mirror.OntologySource;
 import io.tagbahn.client.internal.inference.mirror.OwnerThread;
+import io.tagbahn.client.internal.inference.mirror.QueryQueue.Urgency;
 import io.tagbahn.client.internal.inference.reports.QueryReports;
 import io.tagbahn.client.internal.transport.Callbacks;
 import io.tagbahn.client.internal.transport.ClientCounters;
+import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.NodePicker;
 import io.tagbahn.client.internal.transport.PollingContext;
@@ -25,8 +27,11 @@ import io.tagbahn.client.internal.transport.Timing;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.client.internal.watches.WatchDelivery;
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
@@ -36,8 +41,8 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -47,7 +52,9 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The inference of one client over an {@link InMemoryNamespace}. The real reasoner runs, but on the test's thread and in virtual time. */
@@ -78,6 +85,8 @@ public final class SimulatedInference implements ClientContext {
     private final MissingHosts missingHosts;
     private final OntologySource ontologies;
     private final List<LiveQuery> queries = new ArrayList<>();
+    private final List<SelectorWatch> watches = new ArrayList<>();
+    private @Nullable Selections selections;
     private long cpuNanos;
     private Duration cpuOfTask = Duration.ZERO;
     private @Nullable RegistryCopy data;
@@ -134,8 +143,7 @@ public final class SimulatedInference implements ClientContext {
         return cpuNanos;
     }
 
-    /** Follows a query as a copy does, and returns once it has a result or has failed. */
-    public LiveQuery follow(HostQuery query) {
+    private RegistryCopy data() {
         if (data == null) {
             Runnable refresh = () -> queries.forEach(LiveQuery::refreshSoon);
             data = new RegistryCopy(
@@ -144,48 +152,94 @@ public final class SimulatedInference implements ClientContext {
                     tags,
                     changed -> refresh.run(),
                     refresh,
+                    () -> watches.forEach(SelectorWatch::refreshSoon),
                     cause -> warnings.add(cause.getMessage()));
             started = data.start();
         }
+        return data;
+    }
+
+    private Selections selections() {
+        if (selections == null) {
+            QueryReports reports = new QueryReports(this, ontologies);
+            RecentValues recent = new RecentValues(this, reports, reviewed -> new CompletableFuture<>());
+            selections = new Selections(this, ontologies, data(), newCache(), reports, recent);
+        }
+        return selections;
+    }
+
+    /** Follows a query as a copy does, and returns once it has a result or has failed. */
+    public Supplier<SemanticAnswer> follow(HostQuery query) {
+        if (query instanceof SparqlSelector selector) {
+            SelectorWatch watch = startWatch(selector, Duration.ZERO, update -> {});
+            return () -> markedAnswer(watch.last().orElseThrow());
+        }
         LiveQuery live = new LiveQuery(
                 this,
-                query,
+                (MatchQuery) query,
                 ontologies.cacheKey(query),
-                data,
+                data(),
                 newCache(),
                 new QueryReports(this, ontologies),
                 tags.thread());
         queries.add(live);
         live.refreshSoon();
         await(CompletableFuture.allOf(started, live.loaded()));
-        return live;
+        return () -> live.answer(Optional.empty()).orElseThrow();
     }
 
-    /** Follows a selector as a caller does, and returns its last update. */
+    /** Watches a selector as a caller does, and returns its last update. */
     public AtomicReference<LiveQuery.Update> watch(SparqlSelector selector) {
         AtomicReference<LiveQuery.Update> last = new AtomicReference<>();
-        WatchDelivery<LiveQuery.Update> delivery =
-                new WatchDelivery<>(new Callbacks(timer), timer, poll -> Optional.empty(), last::set);
-        follow(selector).addFollower(new LiveQuery.Follower(delivery, Duration.ofSeconds(30)));
-        timer.run(Duration.ofMillis(1));
+        startWatch(selector, Duration.ofSeconds(30), last::set);
         return last;
     }
 
-    /** Answers a selector from the state alone. Some query must be followed already. */
-    public CompletableFuture<Optional<LiveQuery.Update>> selectOnce(SparqlSelector selector) {
-        QueryReports reports = new QueryReports(this, ontologies);
-        RecentValues recent = new RecentValues(this, reports, reviewed -> new CompletableFuture<>());
-        return new NewValues(this, ontologies, Objects.requireNonNull(data), reports, recent)
-                .select(selector, new Lag());
+    /** Returns once the watch has a result or has failed. */
+    public SelectorWatch startWatch(SparqlSelector selector, Duration gracePeriod, Consumer<LiveQuery.Update> updates) {
+        CompletableFuture<Void> first = new CompletableFuture<>();
+        WatchListener<LiveQuery.Update> listener = new WatchListener<>() {
+            @Override
+            public void changed(LiveQuery.Update update) {
+                updates.accept(update);
+                first.complete(null);
+            }
+
+            @Override
+            public void failed(RegistryException error) {
+                first.complete(null);
+            }
+        };
+        WatchDelivery<LiveQuery.Update> delivery =
+                new WatchDelivery<>(new Callbacks(timer), timer, poll -> Optional.empty(), listener);
+        SelectorWatch watch =
+                new SelectorWatch(selector, new LiveQuery.Follower(delivery, gracePeriod), data(), selections());
+        watches.add(watch);
+        watch.refreshSoon();
+        await(CompletableFuture.allOf(started, first));
+        return watch;
     }
 
-    /** Answers a selector by following it for a moment. The result is empty if it fails. */
-    public Optional<LiveQuery.Update> followBriefly(SparqlSelector selector) {
-        Optional<LiveQuery.Update> first = Optional.ofNullable(watch(selector).get());
-        LiveQuery live = queries.remove(queries.size() - 1);
-        live.close();
-        tags.thread().execute(() -> Objects.requireNonNull(data).release(selector));
-        return first.map(update -> new LiveQuery.Update(answer(live), update.ranking(), update.rejected()));
+    /** Returns the memory of a new caller. */
+    public SelectionMemory newMemory(Duration gracePeriod) {
+        return new SelectionMemory(selections(), gracePeriod, (selector, hosts) -> {});
+    }
+
+    /** Selects for values that are new. The result is empty if that fails. */
+    public CompletableFuture<Optional<LiveQuery.Update>> selectOnce(SparqlSelector selector) {
+        return newMemory(Duration.ZERO)
+                .select(selector, Urgency.AWAITED, 0)
+                .thenApply(hosts -> Optional.of(new LiveQuery.Update(markedAnswer(hosts), hosts.ranking(), Set.of())))
+                .exceptionally(error -> {
+                    if (Failures.of(error) instanceof InvalidArgument invalid && Failures.isInvalidRequest(invalid)) {
+                        throw invalid;
+                    }
+                    return Optional.empty();
+                });
+    }
+
+    public SemanticAnswer markedAnswer(SelectedHosts hosts) {
+        return hosts.lag().mark(hosts.answer(), Optional.empty(), this);
     }
 
     public RegistryIndex newIndex() {
@@ -205,8 +259,8 @@ public final class SimulatedInference implements ClientContext {
         }
     }
 
-    public static SemanticAnswer answer(LiveQuery live) {
-        return live.answer(Optional.empty()).orElseThrow();
+    public static SemanticAnswer answer(Supplier<SemanticAnswer> watched) {
+        return watched.get();
     }
 
     @Override

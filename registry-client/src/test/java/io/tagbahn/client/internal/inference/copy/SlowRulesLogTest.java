@@ -35,7 +35,7 @@ class SlowRulesLogTest {
         logger.setFilter(line -> logged.add(line.getMessage()));
         SimulatedInference client = new SimulatedInference(TestShop.rules(
                 "[rival: (?p :fee ?fee) (" + subject + " :fee ?max) le(?fee, ?max) -> (?p rdf:type :fast-payment)]"));
-        LiveQuery fast = client.follow(FAST_PAYMENT);
+        var fast = client.follow(FAST_PAYMENT);
         client.runTime = Duration.ofMillis(runMillis);
 
         for (int port = 1; port <= 3; port++) {

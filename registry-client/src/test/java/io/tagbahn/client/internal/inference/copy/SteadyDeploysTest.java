@@ -25,7 +25,7 @@ class SteadyDeploysTest {
     void answersStayFreshWithoutAnotherRunOverAllFacts() {
         IntStream.range(100, 200).forEach(port -> client.node.register(port, offer("other" + port, 500)));
         client.node.register(1, offer("acme", 50));
-        LiveQuery live = client.follow(cheapest(1));
+        var live = client.follow(cheapest(1));
 
         for (int port : new int[] {2, 3, 4}) {
             client.node.register(port, offer("acme", 50 - port));

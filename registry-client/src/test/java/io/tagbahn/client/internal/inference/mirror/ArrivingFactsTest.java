@@ -10,7 +10,6 @@ import static io.tagbahn.client.internal.inference.copy.SimulatedInference.answe
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.client.TestShop;
-import io.tagbahn.client.internal.inference.copy.LiveQuery;
 import io.tagbahn.client.internal.inference.copy.SimulatedInference;
 import io.tagbahn.client.internal.inference.index.RegistryIndex;
 import io.tagbahn.model.Match;
@@ -43,7 +42,7 @@ class ArrivingFactsTest {
     @Test
     void changingAFactThatNoRuleReadsStartsNoRun() {
         client.node.register(1, provider("acme", 1));
-        LiveQuery fast = client.follow(FAST_PAYMENT);
+        var fast = client.follow(FAST_PAYMENT);
         client.runTime = Duration.ofSeconds(2);
 
         for (int load = 0; load < 3; load++) {
@@ -58,7 +57,7 @@ class ArrivingFactsTest {
 
     @Test
     void hostThatARuleExcludesIsNotSelectedWhicheverTagComesLast() {
-        LiveQuery fast = client.follow(FAST_PAYMENT);
+        var fast = client.follow(FAST_PAYMENT);
         String[] tags = described(":settlementDays 1 ; :suspended true");
         Runnable check = () -> assertThat(ports(answer(fast))).isEmpty();
 
@@ -75,7 +74,7 @@ class ArrivingFactsTest {
     @Test
     void hostStaysSelectedWhileSlowRunsReadItsNewDescriptionInParts() {
         client.node.register(1, described(":settlementDays 1"));
-        LiveQuery fast = client.follow(FAST_PAYMENT);
+        var fast = client.follow(FAST_PAYMENT);
         Runnable check = () -> assertThat(ports(answer(fast))).containsExactly(1);
         client.runTime = Duration.ofSeconds(1);
         client.node.register(2, provider("giro", 5));
@@ -116,10 +115,10 @@ class ArrivingFactsTest {
         String fact = fact(":acme :settlementDays 1");
         client.node.register(1, fact(":acme a :payment"));
         client.node.register(2, fact);
-        LiveQuery fast = client.follow(FAST_PAYMENT.explained());
+        var fast = client.follow(FAST_PAYMENT.explained());
         RegistryIndex index = client.newIndex();
         Consumer<String> assertExplainedBy =
-                step -> assertThat(List.of(answer(fast), client.await(index.answer(fast.query()))))
+                step -> assertThat(List.of(answer(fast), client.await(index.answer(FAST_PAYMENT.explained()))))
                         .allSatisfy(answer -> assertThat(answer.matches().get(0).explanation())
                                 .contains(step));
         assertExplainedBy.accept(fact + Match.FOREIGN_TAG);

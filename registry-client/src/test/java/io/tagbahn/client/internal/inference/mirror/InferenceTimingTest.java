@@ -14,7 +14,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.TestShop;
 import io.tagbahn.client.TokenSource;
-import io.tagbahn.client.internal.inference.copy.LiveQuery;
 import io.tagbahn.client.internal.inference.copy.SimulatedInference;
 import io.tagbahn.client.internal.inference.index.RegistryIndex;
 import io.tagbahn.model.InvalidArgument;
@@ -35,7 +34,7 @@ class InferenceTimingTest {
         client.node.register(1, provider("acme", 1));
         client.node.register(2, provider("giro", 1));
         client.token = TokenSource.of("acme");
-        LiveQuery fast = client.follow(FAST_PAYMENT);
+        var fast = client.follow(FAST_PAYMENT);
         assertThat(ports(answer(fast))).containsExactly(1);
 
         client.token = TokenSource.of("shop");
@@ -59,7 +58,7 @@ class InferenceTimingTest {
 
     @Test
     void runThatWaitedForACoreDoesNotDelayTheNextProvider() {
-        LiveQuery fast = client.follow(FAST_PAYMENT);
+        var fast = client.follow(FAST_PAYMENT);
         client.runStall = Duration.ofSeconds(4);
         client.node.register(1, provider("acme", 1));
         client.timer.run(Duration.ofSeconds(5));
@@ -88,7 +87,7 @@ class InferenceTimingTest {
     @Test
     void tagsThatChangeDuringARunAreAppliedToItsConclusions() {
         client.node.register(1, NS + "obsolete");
-        LiveQuery fast = client.follow(FAST_PAYMENT);
+        var fast = client.follow(FAST_PAYMENT);
         client.runTime = Duration.ofSeconds(1);
         client.node.register(2, fact(":acme :settlementDays 1"));
         client.timer.runUntil(Duration.ofSeconds(1), () -> client.runsStarted == 2);
@@ -116,7 +115,7 @@ class InferenceTimingTest {
     @Test
     void copyKeepsAHostWhoseNewTagHasNotReachedTheCatalog() {
         client.node.register(1, provider("acme", 1));
-        LiveQuery fast = client.follow(FAST_PAYMENT);
+        var fast = client.follow(FAST_PAYMENT);
 
         swapForADelayedTag();
         client.throughout(
@@ -130,7 +129,7 @@ class InferenceTimingTest {
     @Test
     void copyKeepsAHostWhoseRecordIsMissingFromAnIncompleteResponse() {
         client.node.register(1, provider("acme", 1));
-        LiveQuery fast = client.follow(FAST_PAYMENT);
+        var fast = client.follow(FAST_PAYMENT);
 
         client.node.lacksRecords = true;
         client.node.register(1, provider("acme-next", 1));
@@ -145,7 +144,7 @@ class InferenceTimingTest {
         client.node.register(2, provider("changed", 1));
         client.node.register(3, NS + "audited");
         client.node.register(4, fact(":audited :settlementDays 1"));
-        LiveQuery fast = client.follow(FAST_PAYMENT);
+        var fast = client.follow(FAST_PAYMENT);
         client.node.rejection = Optional.of(new Unreachable("the node is down"));
         client.timer.runUntil(
                 Duration.ofMinutes(2), () -> answer(fast).freshness().stale());

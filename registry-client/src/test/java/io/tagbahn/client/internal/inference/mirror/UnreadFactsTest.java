@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.client.TestShop;
-import io.tagbahn.client.internal.inference.copy.LiveQuery;
 import io.tagbahn.client.internal.inference.copy.SimulatedInference;
 import io.tagbahn.client.internal.inference.index.RegistryIndex;
 import io.tagbahn.semantics.ReasoningLimits;
@@ -74,8 +73,8 @@ class UnreadFactsTest {
 
     @Test
     void selectorThatReadsTooMuchFailsAloneAndRecovers() {
-        LiveQuery greedy = client.follow(ANY_PREDICATE);
-        LiveQuery modest = client.follow(cheapest(1));
+        var greedy = client.follow(ANY_PREDICATE);
+        var modest = client.follow(cheapest(1));
         client.node.register(9, priceList("books", 300));
         client.node.register(2, offer("giro", 5));
         client.throughout(

@@ -188,11 +188,13 @@ class ChangingProvidersSimulationTest {
 
         private Optional<LiveQuery.Update> select(BigDecimal amount) {
             SparqlSelector selector = CHEAPEST.with("amount", amount);
+            long beganNanos = client.timer.getAsLong();
             Optional<LiveQuery.Update> once = client.await(client.selectOnce(selector));
-            assertThat(once.isPresent() || isAboveLimit)
+            boolean tookOneQuery = client.timer.getAsLong() - beganNanos <= client.queryTime.toNanos();
+            assertThat((once.isPresent() && tookOneQuery) || isAboveLimit)
                     .as("%s: a new value needs no registry", name)
                     .isTrue();
-            return once.or(() -> client.followBriefly(selector));
+            return once;
         }
 
         /** Returns an amount that a provider usually takes. */

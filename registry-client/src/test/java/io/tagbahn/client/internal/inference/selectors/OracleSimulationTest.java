@@ -5,10 +5,10 @@ import static io.tagbahn.client.internal.inference.copy.SimulatedInference.answe
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.client.SelectorOracle;
+import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.SimulatedClient;
 import io.tagbahn.client.TestShop;
-import io.tagbahn.client.internal.inference.copy.LiveQuery;
 import io.tagbahn.client.internal.inference.copy.SimulatedInference;
 import io.tagbahn.client.internal.inference.index.RegistryIndex;
 import io.tagbahn.model.InstanceStatus;
@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,7 +72,7 @@ final class OracleSimulationTest {
 
     private final Map<Integer, DrawnMarket.Host> hosts = new TreeMap<>();
     private final Set<Integer> drained = new HashSet<>();
-    private final Map<Asked, LiveQuery> followed = new LinkedHashMap<>();
+    private final Map<Asked, Supplier<SemanticAnswer>> followed = new LinkedHashMap<>();
     private final Random random = new Random();
 
     @SuppressWarnings("NullAway.Init") // set once the seed is known

@@ -58,7 +58,7 @@ final class OwnStatementsTest {
     @MethodSource("cheapProviders")
     void dearerVersionIsNeverSelectedAtTheOthersPrice(HostQuery query) {
         node.register(1, named("acme", "offer", 1));
-        LiveQuery live = inference.follow(query);
+        var live = inference.follow(query);
         String[] dearer = named("acme", "offer", 9);
         node.delayed.addAll(
                 List.of(dearer).stream().filter(tag -> tag.contains("#fee>")).toList());
@@ -78,7 +78,7 @@ final class OwnStatementsTest {
         node.register(
                 SimulatedClient.instance("pay", 2).withStatus(InstanceStatus.OUT_OF_SERVICE),
                 named("acme", "offer", 1));
-        LiveQuery live = inference.follow(query);
+        var live = inference.follow(query);
         inference.timer.run(SETTLED);
         assertThat(answer(live)).matches(found -> found.matches().isEmpty() && !found.degraded());
 
@@ -105,7 +105,7 @@ final class OwnStatementsTest {
     @Test
     void answerIsStaleWhileANeededRecordCannotBeRead() {
         node.register(1, named("acme", "offer", 1));
-        LiveQuery live = inference.follow(CHEAP);
+        var live = inference.follow(CHEAP);
         node.lacksRecords = true;
         node.register(2, named("globex", "offer", 2));
         inference.timer.run(SETTLED);
@@ -152,7 +152,7 @@ final class OwnStatementsTest {
                         : ":%s a :payment ; :fee %s ; :days %s .";
         node.register(1, describe(provider.formatted("acme", 1, 9)));
         node.register(2, describe(provider.formatted("giro", 4, 4)));
-        LiveQuery live = inference.follow(selector("{" + where + "}"));
+        var live = inference.follow(selector("{" + where + "}"));
 
         node.register(3, describe(provider.formatted("acme", 8, 2)));
 

@@ -10,11 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.TestShop;
-import io.tagbahn.client.internal.inference.copy.LiveQuery;
 import io.tagbahn.client.internal.inference.copy.SimulatedInference;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -149,7 +149,7 @@ class ProviderStateTest {
         SparqlSelector newest =
                 selector("{ ?provider :release ?own FILTER NOT EXISTS { [] :release ?other FILTER (?other > ?own) } }");
         client.node.register(2, describe(":acme a :payment ; :release 2 ."));
-        LiveQuery live = client.follow(newest);
+        var live = client.follow(newest);
 
         client.node.register(1, describe(":acme a :payment ; :release 1 ."));
         client.node.remove(2);
@@ -182,7 +182,7 @@ class ProviderStateTest {
         SparqlSelector lowest =
                 selector("{ ?provider :fee ?lowest { SELECT (MIN(?fee) AS ?lowest) { [] :fee ?fee } } }");
         client.node.register(1, tags.apply(1));
-        LiveQuery live = client.follow(lowest);
+        var live = client.follow(lowest);
         Random random = new Random(1);
         client.node.tagDelays = () -> Duration.ofMillis(random.nextInt(300));
 
@@ -201,17 +201,21 @@ class ProviderStateTest {
         start(providers);
         assertThat(client.node.askedTags).hasSizeLessThan(50);
         for (int port = providers; port > 0; port -= 16) {
-            assertThat(ports(client.followBriefly(AT_LEAST.with("min", 10 * port))
-                            .orElseThrow()
-                            .answer()))
-                    .containsExactly(port);
+            List<Integer> selected = new ArrayList<>();
+            client.startWatch(
+                            AT_LEAST.with("min", 10 * port),
+                            Duration.ZERO,
+                            update -> selected.addAll(ports(update.answer())))
+                    .close();
+            assertThat(selected).containsExactly(port);
         }
 
         beginOutage();
 
         assertThat(atLeast(4_995)).containsExactly(500);
         long beganNanos = client.timer.getAsLong();
-        assertThat(client.followBriefly(AT_LEAST.with("min", 10 * providers))).isEmpty();
+        assertThat(client.await(client.selectOnce(AT_LEAST.with("min", 10 * providers))))
+                .isEmpty();
         assertThat(Duration.ofNanos(client.timer.getAsLong() - beganNanos)).isLessThan(Duration.ofMillis(100));
     }
 }

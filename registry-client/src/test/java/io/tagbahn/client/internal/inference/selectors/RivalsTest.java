@@ -80,7 +80,7 @@ final class RivalsTest {
 
     /** Returns the ports on which a copy and an index agree. */
     private List<Integer> selected(SparqlSelector selector) {
-        LiveQuery live = inference.follow(selector);
+        var live = inference.follow(selector);
         inference.timer.run(SETTLED);
         List<Integer> ports = ports(answer(live));
         assertThat(ports(inference.await(inference.newIndex().answer(selector))))
@@ -116,7 +116,7 @@ final class RivalsTest {
         register(1, TestShop.offer("acme", 1));
         register(2, TestShop.offer("giro", 2));
         register(3, fact(":acme :suspended 1"));
-        LiveQuery live = inference.follow(allowed);
+        var live = inference.follow(allowed);
 
         drain(3);
         inference.throughout(SETTLED, () -> assertThat(ports(answer(live))).containsExactly(2));
@@ -151,7 +151,7 @@ final class RivalsTest {
     void newHostLendsNothingWhileItsOtherTagsAreOnTheirWay(String provider) {
         register(1, Form.DESCRIPTION.payment(":acme", ":offer", 9));
         register(2, Form.DESCRIPTION.payment(":giro", ":offer", 8));
-        LiveQuery live = inference.follow(selector("{ ?provider :offers/:fee 1 }"));
+        var live = inference.follow(selector("{ ?provider :offers/:fee 1 }"));
         String[] next = Form.DESCRIPTION.payment(provider, ":offer", 1);
         Stream.of(next).filter(tag -> tag.contains("~d")).forEach(inference.node.delayed::add);
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.client.TestShop;
 import io.tagbahn.client.internal.hosts.Ranking;
-import io.tagbahn.client.internal.inference.copy.LiveQuery;
 import io.tagbahn.client.internal.inference.copy.SimulatedInference;
 import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.SparqlSelector;
@@ -81,7 +80,7 @@ class TiesTest {
     void canaryThatLeavesNeverDisplacesTheOtherVersion() {
         deploy(1, ":acme", "1");
         deploy(2, ":acme", "1");
-        LiveQuery live = client.follow(cheapest(1));
+        var live = client.follow(cheapest(1));
         client.node.lacksRecords = true;
         client.node.remove(2);
 

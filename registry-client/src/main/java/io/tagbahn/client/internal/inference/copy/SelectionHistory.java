@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference.copy;
+
+import io.tagbahn.client.internal.inference.mirror.SelectorRuns;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** What the earlier runs for one set of values leave to the next. Thread-safe. */
+final class SelectionHistory {
+    /** By namespace. */
+    final Map<SelectorRuns, QueryResults> results = new ConcurrentHashMap<>(2);
+
+    /** Completes when the copy need no longer follow the data of the values. Without it, their next use may come. */
+    final @Nullable CompletableFuture<?> ended;
+
+    final AtomicLong usedNanos = new AtomicLong();
+
+    /** The providers of the last selection, or null until there is one. */
+    volatile @Nullable List<String> chosen;
+
+    volatile OptionalLong lacksDataSinceNanos = OptionalLong.empty();
+
+    /** Present while the selection has hosts from the cache file. */
+    volatile @Nullable SavedSelection saved;
+
+    SelectionHistory(@Nullable CompletableFuture<?> ended) {
+        this.ended = ended;
+    }
+
+    /** Returns a supplier of the time of the last use, which keeps no result in memory. A watch is always in use. */
+    LongSupplier lastUse(LongSupplier nanos) {
+        AtomicLong used = usedNanos;
+        CompletableFuture<?> end = ended;
+        return () -> end == null || end.isDone() ? used.get() : nanos.getAsLong();
+    }
+
+    /** Returns the number of providers in the results. */
+    int size() {
+        int size = 0;
+        for (QueryResults each : results.values()) {
+            size += each.size();
+        }
+        return size;
+    }
+}
