@@ -38,7 +38,7 @@ final class OriginalNames extends ExprTransformCopy {
     private final Binding values;
     private final Function<Node, List<Node>> versionsOf;
 
-    private OriginalNames(Binding values, Function<Node, List<Node>> versionsOf) {
+    OriginalNames(Binding values, Function<Node, List<Node>> versionsOf) {
         this.values = values;
         this.versionsOf = versionsOf;
     }
@@ -79,7 +79,8 @@ final class OriginalNames extends ExprTransformCopy {
         if ((isEquality || call instanceof E_NotEquals) && (left.equals(VARIABLE) || right.equals(VARIABLE))) {
             ExprList names = withVersions(List.of(left.equals(VARIABLE) ? right : left));
             if (names.size() > 1) {
-                return isEquality ? new E_OneOf(VARIABLE, names) : new E_NotOneOf(VARIABLE, names);
+                Expr provider = left.equals(VARIABLE) ? left : right;
+                return isEquality ? new E_OneOf(provider, names) : new E_NotOneOf(provider, names);
             }
         }
         return super.transform(call, left, right);

@@ -8,8 +8,8 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Term;
 import io.tagbahn.semantics.internal.description.Facts;
 import io.tagbahn.semantics.internal.description.OwnedIri;
-import io.tagbahn.semantics.internal.query.Comparisons.MismatchedRow;
 import io.tagbahn.semantics.internal.query.StoredRows.Collected;
+import io.tagbahn.semantics.internal.query.StoredRows.MismatchedRow;
 import io.tagbahn.semantics.internal.rules.PredicateSet;
 import io.tagbahn.semantics.internal.sparql.Budget;
 import io.tagbahn.semantics.internal.sparql.Doubt;
@@ -76,7 +76,7 @@ public final class ProviderQuery {
     private final boolean isOrdered;
     private final Op algebra;
     private final RowOrder order;
-    private final Comparisons comparisons;
+    private final RowSteps steps;
     private final PatternParameters patternParameters;
     private final RivalPatterns rivals;
     private final boolean mayCompare;
@@ -134,18 +134,14 @@ public final class ProviderQuery {
                         .toList());
         Set<String> parameters = new HashSet<>(terms.read);
         parameters.removeIf(this::isSetByQuery);
-        this.comparisons = Comparisons.of(order.rows, parameters);
+        this.steps = RowSteps.of(order.rows, parameters);
         this.rivals = new RivalPatterns(unsorted);
         this.mayCompare = !rivals.compared((_, _) -> true).isEmpty();
         this.patternParameters = new PatternParameters(unsorted, terms);
-        this.algebra = query.hasOrderBy() ? comparisons.whole : replace(rows, unsorted, comparisons.whole);
-    }
-
-    /** Replaces what some solution modifiers read. */
-    private static Op replace(Op modifiers, Op input, Op replacement) {
-        return modifiers.equals(input)
-                ? replacement
-                : ((Op1) modifiers).copy(replace(((Op1) modifiers).getSubOp(), input, replacement));
+        // DISTINCT saves memory, but would hide the sort keys and the operands.
+        this.algebra = query.hasOrderBy() || !steps.calculations.isEmpty()
+                ? steps.filtered
+                : RowSteps.replace(rows, unsorted, steps.filtered);
     }
 
     private static void require(boolean condition, String reason) {
@@ -352,25 +348,29 @@ public final class ProviderQuery {
      */
     public Map<Node, FirstRow> run(QueriedGraph graph, Binding values, Budget budget, Consumer<Diagnostic> warnings) {
         budget.mismatches.divertOuterRows((mismatch, row) -> {
-            if (comparisons.mayHaveProvider(row, values)) {
+            if (steps.mayHaveProvider(row, values)) {
                 budget.mismatches.report(mismatch);
             }
         });
+        RowEvaluator evaluator = new RowEvaluator(steps, order, columns, graph, values, budget);
         Map<List<@Nullable Node>, Group> byKey = new HashMap<>();
-        graph.forEachRow(algebra, linksToProviders, values, budget, (provider, row) -> {
-            budget.retainRow();
-            groupOf(row, byKey, StringValues::parse)
-                    .add(new Row(provider, List.of(), columnsOf(row, List.of(), term -> term)));
+        List<Group> groups = new ArrayList<>();
+        graph.forEachRow(algebra, linksToProviders, values, budget, (provider, bound) -> {
+            Row row = new Row(
+                    provider, steps.operandsOf(bound, StringValues::parse), columnsOf(bound, List.of(), term -> term));
+            if (evaluator.calculate(row)) {
+                budget.retainRow();
+                groups.add(evaluator.complete(groupOf(bound, byKey, StringValues::parse), row));
+            }
         });
-        List<Group> groups = RowOrder.withVersions(List.copyOf(byKey.values()));
-        order.warnings(groups).forEach(warnings);
+        Map<Node, FirstRow> ranks = order.rank(groups, warnings);
         budget.mismatches.diagnostic().ifPresent(warnings);
-        return RowOrder.ranks(order.sort(groups), row -> true);
+        return ranks;
     }
 
-    /** Returns the variables that only the outer filter compares. The result of {@link #store} serves all of their values. */
-    public Set<String> comparedParameters() {
-        return Collections.unmodifiableSet(comparisons.parameters);
+    /** Returns the variables that only the {@link RowSteps} read. The result of {@link #store} serves all of their values. */
+    public Set<String> stepParameters() {
+        return steps.parameters;
     }
 
     /** Returns the bound variables of patterns by which {@link #store} can index its result, which then serves all of their values. */
@@ -379,10 +379,10 @@ public final class ProviderQuery {
     }
 
     /**
-     * Runs the query without the conditions on its {@link #comparedParameters}. Exceeding either maximum exceeds the budget.
+     * Runs the query without its {@link RowSteps}. Exceeding either maximum exceeds the budget.
      *
      * @param indexedNames some {@link #indexableParameters}, whose values are left out
-     * @param rowsMax the most rows that the conditions may have to test for one selection
+     * @param rowsMax the most rows that the steps may have to read for one selection
      */
     public StoredRows store(
             QueriedGraph graph, Binding bound, List<String> indexedNames, Budget budget, long rowsMax, long bytesMax) {
@@ -394,7 +394,7 @@ public final class ProviderQuery {
             }
         });
         Binding values = fixed.build();
-        RowMemory memory = new RowMemory(budget, comparisons.parameters.isEmpty() ? Long.MAX_VALUE : rowsMax, bytesMax);
+        RowMemory memory = new RowMemory(budget, steps.parameters.isEmpty() ? Long.MAX_VALUE : rowsMax, bytesMax);
         Map<List<Node>, Collected> buckets = new HashMap<>();
         BiFunction<Binding, Integer, Collected> addRow = (row, width) -> {
             Collected bucket = buckets.computeIfAbsent(StoredRows.keyOf(row, indexed), _ -> {
@@ -405,32 +405,33 @@ public final class ProviderQuery {
             return bucket;
         };
         budget.mismatches.divertOuterRows((mismatch, row) -> {
-            if (comparisons.mayHaveProvider(row, values)) {
-                addRow.apply(row, comparisons.operands.size())
+            if (steps.mayHaveProvider(row, values)) {
+                addRow.apply(row, steps.operandCount())
                         .mismatched
-                        .add(new MismatchedRow(mismatch, row.get(PROVIDER), comparisons.operandsOf(row, memory::keep)));
+                        .add(new MismatchedRow(mismatch, row.get(PROVIDER), steps.operandsOf(row, memory::keep)));
             }
         });
         boolean isProviderComputed = terms.assigned.contains(PROVIDER.getName());
-        graph.forEachRow(comparisons.rest, linksToProviders, values, budget, (provider, row) -> {
+        graph.forEachRow(steps.stored, linksToProviders, values, budget, (provider, row) -> {
             budget.retainRow();
-            Collected bucket = addRow.apply(row, comparisons.operands.size() + order.keyCount() + columns.size());
+            Collected bucket =
+                    addRow.apply(row, steps.operandCount() + order.variables().size() + columns.size());
             groupOf(row, bucket.groups, memory::keep)
+                    .rows()
                     .add(new Row(
                             isProviderComputed ? memory.keep(provider).asNode() : provider,
-                            comparisons.operandsOf(row, memory::keep),
+                            steps.operandsOf(row, memory::keep),
                             columnsOf(row, indexed, memory::share)));
         });
         // Whether a run meets such a mismatch depends on the rows that its values let through.
         require(
                 budget.mismatches.diagnostic().isEmpty(),
                 "has a mismatch outside its outer filter, so its rows are not stored");
-        return new StoredRows(comparisons, order, indexed, buckets, memory.bytes());
+        return new StoredRows(steps, order, columns, graph, indexed, buckets, memory.bytes());
     }
 
     /** Returns the rows that have the same sort keys as a new one. */
-    private List<Row> groupOf(Binding row, Map<List<@Nullable Node>, Group> groups, Function<Node, NodeValue> parser) {
-        return groups.computeIfAbsent(order.keyOf(row), key -> order.groupOf(key, parser))
-                .rows();
+    private Group groupOf(Binding row, Map<List<@Nullable Node>, Group> groups, Function<Node, NodeValue> parser) {
+        return groups.computeIfAbsent(order.keyOf(row), key -> order.groupOf(key, parser));
     }
 }

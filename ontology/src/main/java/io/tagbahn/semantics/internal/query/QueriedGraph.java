@@ -37,6 +37,8 @@ import org.apache.jena.sparql.engine.QueryIterator;
 import org.apache.jena.sparql.engine.binding.Binding;
 import org.apache.jena.sparql.engine.binding.BindingFactory;
 import org.apache.jena.sparql.engine.main.QC;
+import org.apache.jena.sparql.expr.Expr;
+import org.apache.jena.sparql.expr.ExprTransformer;
 import org.apache.jena.sparql.util.Context;
 
 /**
@@ -77,6 +79,16 @@ public final class QueriedGraph {
         for (Node version : values.contains(PROVIDER) ? views.keptVersionsOf(values.get(PROVIDER)) : List.<Node>of()) {
             run(named, linksToProviders, OriginalNames.withProvider(values, version), budget, action);
         }
+    }
+
+    /** Gives the terms of an expression the meaning that {@link #forEachRow} gives those of an operation. */
+    Expr resolve(Expr expression, Binding values) {
+        Expr renamed = renamesTerms
+                ? ExprTransformer.transform(Substitutions.renaming(views::termFor), expression)
+                : expression;
+        return views.keepsGeneratedIris()
+                ? ExprTransformer.transform(new OriginalNames(values, views::keptVersionsOf), renamed)
+                : renamed;
     }
 
     private void run(

@@ -154,6 +154,11 @@ final class QueryTerms extends OpVisitorBase {
                 && !links.contains(name);
     }
 
+    /** Returns whether a pattern, an expression or an assignment has a variable. */
+    boolean mentions(String name) {
+        return matched.contains(name) || read.contains(name) || assigned.contains(name);
+    }
+
     private void noteEnd(Node term) {
         note(term, matched);
         if (Var.isNamedVar(term)) {

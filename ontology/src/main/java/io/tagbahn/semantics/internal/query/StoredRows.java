@@ -2,12 +2,15 @@
 package io.tagbahn.semantics.internal.query;
 
 import io.tagbahn.model.Diagnostic;
-import io.tagbahn.semantics.internal.query.Comparisons.MismatchedRow;
+import io.tagbahn.semantics.internal.query.RowSteps.Step;
 import io.tagbahn.semantics.internal.sparql.Budget;
 import io.tagbahn.semantics.internal.sparql.FirstRow;
+import io.tagbahn.semantics.internal.sparql.Mismatches;
+import io.tagbahn.semantics.internal.sparql.RowExpressions;
 import io.tagbahn.semantics.internal.sparql.RowOrder;
 import io.tagbahn.semantics.internal.sparql.RowOrder.Group;
 import io.tagbahn.semantics.internal.sparql.RowOrder.Row;
+import io.tagbahn.semantics.internal.sparql.Watched;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,19 +20,24 @@ import java.util.function.Predicate;
 import org.apache.jena.graph.Node;
 import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.engine.binding.Binding;
+import org.apache.jena.sparql.expr.NodeValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a query without its {@link Comparisons}, in one bucket for each combination of values of some {@link PatternParameters}.
- * Any values of both kinds of parameters can select from them. Immutable and thread-safe.
+ * The rows of a query without its {@link RowSteps}, in one bucket for each combination of values of some
+ * {@link PatternParameters}. Any values of both kinds of parameters can select from them. Immutable and thread-safe.
  */
 public final class StoredRows {
 
-    /** Comparing this many values takes about a millisecond. */
-    private static final long QUICK_OPERANDS_MAX = 4_000;
+    /** This many calls of functions and operators take about a millisecond. */
+    private static final long QUICK_CALLS_MAX = 8_000;
 
-    /** Sorting a row costs about as much as comparing this many values. */
-    private static final int SORT_COST = 16;
+    /** Sorting a row costs about as much as this many calls. */
+    private static final int SORT_CALLS = 4;
+
+    /** A row for which a condition of the outer filter that reads no parameter has a mismatch. */
+    record MismatchedRow(
+            Mismatches.Mismatch mismatch, @Nullable Node provider, List<@Nullable NodeValue> operands) {}
 
     /** Returns the values of the indexed variables. */
     static List<Node> keyOf(Binding row, List<Var> indexed) {
@@ -45,34 +53,49 @@ public final class StoredRows {
         long rows;
     }
 
-    private record Bucket(
-            List<Group> groups, List<MismatchedRow> mismatched, long rows, boolean isSorted, boolean hasWarnings) {}
+    /** @param isRanked whether any subset of the groups is in its final order, and causes no warning */
+    private record Bucket(List<Group> groups, List<MismatchedRow> mismatched, long rows, boolean isRanked) {}
 
-    private static final Bucket EMPTY =
-            new Bucket(List.of(), List.of(), 0, /* isSorted= */ true, /* hasWarnings= */ false);
+    private static final Bucket EMPTY = new Bucket(List.of(), List.of(), 0, /* isRanked= */ true);
 
-    private final Comparisons comparisons;
+    private final RowSteps steps;
     private final RowOrder order;
+    private final List<Var> columns;
+    private final QueriedGraph graph;
     private final List<Var> indexed;
     private final Map<List<Node>, Bucket> buckets = new HashMap<>();
     private final long bytes;
+    private final long callsPerRow;
+    private final boolean needsLargeStack;
 
     StoredRows(
-            Comparisons comparisons,
+            RowSteps steps,
             RowOrder order,
+            List<Var> columns,
+            QueriedGraph graph,
             List<Var> indexed,
             Map<List<Node>, Collected> collected,
             long bytes) {
-        this.comparisons = comparisons;
+        this.steps = steps;
         this.order = order;
+        this.columns = columns;
+        this.graph = graph;
+        this.callsPerRow = Math.max(
+                1,
+                steps.find(part -> part.isFunction() && !(part instanceof Watched || part instanceof Watched.Verdict))
+                        .count());
+        this.needsLargeStack =
+                steps.find(RowExpressions::needsLargeStack).findAny().isPresent();
         this.indexed = indexed;
         this.bytes = bytes;
         collected.forEach((key, bucket) -> {
             List<Group> unsorted = List.copyOf(bucket.groups.values());
             boolean isStable = order.isStable(unsorted);
             List<Group> groups = isStable ? order.sort(RowOrder.withVersions(unsorted)) : unsorted;
-            boolean hasWarnings = !order.warnings(groups).isEmpty();
-            buckets.put(key, new Bucket(groups, bucket.mismatched, bucket.rows, isStable, hasWarnings));
+            boolean isRanked = isStable
+                    && steps.computed.isEmpty()
+                    && order.warnings(groups).isEmpty();
+            buckets.put(key, new Bucket(groups, bucket.mismatched, bucket.rows, isRanked));
         });
     }
 
@@ -85,37 +108,34 @@ public final class StoredRows {
         return bytes;
     }
 
-    /** Returns whether {@link #select} compares few values. */
+    /** Returns whether {@link #select} takes little time and little stack, so that an event loop may call it. */
     public boolean isQuick(Binding values) {
         Bucket bucket = bucketOf(values);
-        int rowCost = Math.max(1, comparisons.operands.size()) + (bucket.isSorted ? 0 : SORT_COST);
-        return bucket.rows * rowCost <= QUICK_OPERANDS_MAX;
+        return !needsLargeStack && bucket.rows * (callsPerRow + (bucket.isRanked ? 0 : SORT_CALLS)) <= QUICK_CALLS_MAX;
     }
 
     /** Returns what {@link ProviderQuery#run} would return for these values. */
     public Map<Node, FirstRow> select(Binding values, Budget budget, Consumer<Diagnostic> warnings) {
-        Comparisons.RowTest test = comparisons.testOf(values, budget);
+        RowEvaluator evaluator = new RowEvaluator(steps, order, columns, graph, values, budget);
+        List<Step> conditions = evaluator.prepare(steps.conditions);
+        Predicate<Row> isWanted = row -> evaluator.passes(conditions, row.provider(), row.operands());
         Bucket bucket = bucketOf(values);
-        bucket.mismatched.forEach(test::report);
-        Map<Node, FirstRow> ranks = rank(bucket, test::test, warnings);
+        bucket.mismatched.forEach(row -> evaluator.report(conditions, row));
+        Map<Node, FirstRow> ranks;
+        if (bucket.isRanked) {
+            ranks = RowOrder.ranks(bucket.groups, isWanted);
+        } else {
+            List<Group> wanted = new ArrayList<>();
+            for (Group group : bucket.groups) {
+                for (Row row : group.rows()) {
+                    if (isWanted.test(row) && evaluator.calculate(row)) {
+                        wanted.add(evaluator.complete(group, row));
+                    }
+                }
+            }
+            ranks = order.rank(wanted, warnings);
+        }
         budget.mismatches.diagnostic().ifPresent(warnings);
         return ranks;
-    }
-
-    private Map<Node, FirstRow> rank(Bucket bucket, Predicate<Row> isWanted, Consumer<Diagnostic> warnings) {
-        if (bucket.isSorted && !bucket.hasWarnings) {
-            return RowOrder.ranks(bucket.groups, isWanted);
-        }
-        List<Group> wanted = new ArrayList<>();
-        for (Group group : bucket.groups) {
-            List<Row> rows = new ArrayList<>(group.rows());
-            rows.removeIf(isWanted.negate());
-            if (!rows.isEmpty()) {
-                wanted.add(new Group(group.key(), rows));
-            }
-        }
-        List<Group> ranked = RowOrder.withVersions(wanted);
-        order.warnings(ranked).forEach(warnings);
-        return RowOrder.ranks(bucket.isSorted ? ranked : order.sort(ranked), row -> true);
     }
 }

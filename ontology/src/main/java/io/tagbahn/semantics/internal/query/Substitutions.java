@@ -92,14 +92,17 @@ final class Substitutions {
                 return OpTable.create(table);
             }
         };
-        ExprTransform expressions = new ExprTransformCopy() {
+        return Transformer.transform(patterns, renaming(names), operation);
+    }
+
+    static ExprTransform renaming(UnaryOperator<Node> names) {
+        return new ExprTransformCopy() {
             @Override
             public Expr transform(NodeValue constant) {
                 Node name = names.apply(constant.asNode());
                 return name.equals(constant.asNode()) ? constant : NodeValue.makeNode(name);
             }
         };
-        return Transformer.transform(patterns, expressions, operation);
     }
 
     /** @param names renames the predicates of negated sets, which alone are compared. The graph finds a link by all of its spellings. */

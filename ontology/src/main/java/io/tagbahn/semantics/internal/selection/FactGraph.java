@@ -331,10 +331,8 @@ public final class FactGraph {
     }
 
     private List<RowStore.Entry> entriesOf(SparqlSelector selector, Binding values) {
-        if (!asksAboutVersions(selector)) {
-            return store.use(selector, selector.query().indexableParameters(values));
-        }
-        return comparesVersions(selector, values) ? List.of() : store.use(selector, List.of());
+        boolean ofVersions = asksAboutVersions(selector);
+        return store.use(selector, ofVersions ? List.of() : selector.query().indexableParameters(values), ofVersions);
     }
 
     private Binding valuesOf(SparqlSelector selector) {
@@ -346,18 +344,6 @@ public final class FactGraph {
         selector.boundTerms()
                 .forEach((variable, term) -> builder.add(Var.alloc(variable), names.termFor(TagTriples.nodeOf(term))));
         return builder.build();
-    }
-
-    /** Such a value changes the views or the query, so it cannot select from stored rows. */
-    private boolean comparesVersions(SparqlSelector selector, Binding values) {
-        Views names = viewsFor(selector).views();
-        return names.keepsGeneratedIris()
-                && selector.query().comparedParameters().stream()
-                        .map(values::get)
-                        .anyMatch(value -> value != null
-                                && value.isURI()
-                                && (ProviderQuery.isAboutVersions(value.getURI())
-                                        || !names.keptVersionsOf(value).isEmpty()));
     }
 
     private QueriedGraph queriedBy(SparqlSelector selector) {
@@ -377,7 +363,7 @@ public final class FactGraph {
 
     /** Returns whether the checks of a selector's terms find nothing in the values that vary within an entry. */
     private boolean hasOnlyPlainValues(SparqlSelector selector, RowStore.Entry entry, Set<String> factTerms) {
-        for (Collection<String> varying : List.of(selector.query().comparedParameters(), entry.indexed)) {
+        for (Collection<String> varying : List.of(selector.query().stepParameters(), entry.indexed)) {
             for (String variable : varying) {
                 if (!checks.addsNothing(selector, variable, factTerms)) {
                     return false;

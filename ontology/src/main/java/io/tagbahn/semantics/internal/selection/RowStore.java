@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +35,7 @@ final class RowStore {
     private static final int MEMORY_DIVISOR = 8;
 
     /** A query, with the values on which its stored rows depend, and the variables by which they are indexed. */
-    private record Key(String text, Map<String, Term> fixed, List<String> indexed) {}
+    private record Key(String text, Map<String, Term> fixed, List<String> indexed, boolean ofVersions) {}
 
     /** The limits of one attempt to store a query. */
     record Allowance(long steps, long rows, long bytes) {}
@@ -92,26 +91,23 @@ final class RowStore {
      * Notes a use of a selector, and returns the entries that can serve it. The first is indexed by the values of patterns. Until that
      * has rows, which may never fit, the second serves only the selector's own values. Only the last entry can have rows.
      */
-    List<Entry> use(SparqlSelector selector, List<String> indexable) {
-        Set<String> compared = selector.query().comparedParameters();
-        if (!selector.boundTerms().keySet().containsAll(compared)) {
-            return List.of();
-        }
+    List<Entry> use(SparqlSelector selector, List<String> indexable, boolean ofVersions) {
         List<Entry> usable = new ArrayList<>(2);
         if (!indexable.isEmpty()) {
-            usable.add(use(keyOf(selector, indexable)));
+            usable.add(use(keyOf(selector, indexable, ofVersions)));
         }
-        if (!compared.isEmpty() && (usable.isEmpty() || usable.getFirst().rows().isEmpty())) {
-            usable.add(use(keyOf(selector, List.of())));
+        if (!selector.query().stepParameters().isEmpty()
+                && (usable.isEmpty() || usable.getFirst().rows().isEmpty())) {
+            usable.add(use(keyOf(selector, List.of(), ofVersions)));
         }
         return List.copyOf(usable);
     }
 
-    private static Key keyOf(SparqlSelector selector, List<String> indexed) {
+    private static Key keyOf(SparqlSelector selector, List<String> indexed, boolean ofVersions) {
         Map<String, Term> fixed = new HashMap<>(selector.boundTerms());
-        selector.query().comparedParameters().forEach(fixed::remove);
+        selector.query().stepParameters().forEach(fixed::remove);
         indexed.forEach(fixed::remove);
-        return new Key(selector.text(), fixed, indexed);
+        return new Key(selector.text(), fixed, indexed, ofVersions);
     }
 
     private synchronized Entry use(Key key) {

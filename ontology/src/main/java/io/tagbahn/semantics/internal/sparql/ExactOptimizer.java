@@ -339,14 +339,17 @@ final class ExactOptimizer implements Rewrite {
             }
             return exists.copy(new ExprList(), plan(pattern, rows.asConstants(), List.of()));
         } else if (expression instanceof ExprFunction function && function.numArgs() > 0) {
-            return fold(Expressions.withArguments(
-                    function, plan(function.getArgs(), rows).getList()));
+            return fold(
+                    Expressions.withArguments(
+                            function, plan(function.getArgs(), rows).getList()),
+                    isForSelector,
+                    environment);
         }
         return expression;
     }
 
     /** Leaves comparisons alone, so that {@link Mismatches} sees them. */
-    private Expr fold(Expr call) {
+    static Expr fold(Expr call, boolean isForSelector, FunctionEnv environment) {
         if (call instanceof Unstable
                 || call instanceof Watched
                 || Mismatches.isComparison(call)

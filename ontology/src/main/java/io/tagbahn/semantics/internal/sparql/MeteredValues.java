@@ -40,19 +40,19 @@ import org.apache.jena.sparql.function.FunctionEnv;
  *
  * <p>It also turns whatever a function throws into SPARQL's expression error, which affects only the current row.
  */
-public final class MeteredValues extends StringValues {
+final class MeteredValues extends StringValues {
 
     private final Budget budget;
 
     /** Watches the comparisons of the expressions that this object meters. */
-    public final Mismatches.Watcher watcher;
+    private final Mismatches.Watcher watcher;
 
     /** Nesting depth of the functions that are being evaluated. */
     private int depth;
     /** Total length of the arguments evaluated so far for those functions. */
     private long argumentChars;
 
-    public MeteredValues(Budget budget) {
+    MeteredValues(Budget budget) {
         this.budget = budget;
         this.watcher = budget.mismatches.new Watcher();
     }
@@ -99,17 +99,22 @@ public final class MeteredValues extends StringValues {
         return new Metered(budget.isForSelector() ? watcher.inValueOrder(SelectorFunctions.adapt(call)) : call, false);
     }
 
+    Expr retained(Expr expression) {
+        return budget.isForSelector() ? SelectorFunctions.asTerm(charged(expression)) : charged(expression);
+    }
+
     /** Variables and constants are not charged, because their values are already in memory. */
-    private Expr retained(Expr expression) {
-        Expr charged = expression instanceof Metered meteredExpr && !BoundedFunctions.charges(meteredExpr.getArg())
+    private Expr charged(Expr expression) {
+        return expression instanceof Metered meteredExpr && !BoundedFunctions.charges(meteredExpr.getArg())
                 ? new Metered(meteredExpr.getArg(), true)
                 : expression;
-        return budget.isForSelector() ? SelectorFunctions.asTerm(charged) : charged;
     }
 
     private VarExprList retained(VarExprList expressions) {
         VarExprList all = new VarExprList(expressions);
-        expressions.forEachExpr((variable, expression) -> all.update(variable, retained(expression)));
+        // An operand is only a part of an expression, so a double must stay a double.
+        expressions.forEachExpr((variable, expression) -> all.update(
+                variable, SelectorVariables.isOperand(variable) ? charged(expression) : retained(expression)));
         return all;
     }
 

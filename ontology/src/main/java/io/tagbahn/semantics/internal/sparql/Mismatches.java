@@ -24,9 +24,6 @@ import org.apache.jena.sparql.expr.E_GreaterThan;
 import org.apache.jena.sparql.expr.E_GreaterThanOrEqual;
 import org.apache.jena.sparql.expr.E_LessThan;
 import org.apache.jena.sparql.expr.E_LessThanOrEqual;
-import org.apache.jena.sparql.expr.E_LogicalAnd;
-import org.apache.jena.sparql.expr.E_LogicalNot;
-import org.apache.jena.sparql.expr.E_LogicalOr;
 import org.apache.jena.sparql.expr.E_NotEquals;
 import org.apache.jena.sparql.expr.E_NotOneOf;
 import org.apache.jena.sparql.expr.E_OneOf;
@@ -49,8 +46,6 @@ import org.jspecify.annotations.Nullable;
  * it fails only between a boolean, a date or a time and the string that spells it. An inequality also fails between an IRI and its name.
  */
 public final class Mismatches {
-
-    private static final Set<Class<?>> CONNECTIVES = Set.of(E_LogicalAnd.class, E_LogicalOr.class, E_LogicalNot.class);
 
     private static final Set<Class<?>> ORDERS =
             Set.of(E_LessThan.class, E_LessThanOrEqual.class, E_GreaterThan.class, E_GreaterThanOrEqual.class);
@@ -90,12 +85,7 @@ public final class Mismatches {
     /** Whether a condition has let a row pass because of a mismatch. Until then, no verdict has anything to do. */
     private boolean hasPassed;
 
-    /** These compute no value, so any thread can evaluate them. */
-    public static boolean isOperator(Expr expression) {
-        return CONNECTIVES.contains(expression.getClass()) || isComparison(expression);
-    }
-
-    static boolean isComparison(Expr expression) {
+    public static boolean isComparison(Expr expression) {
         return ORDERS.contains(expression.getClass())
                 || expression instanceof E_Equals
                 || expression instanceof E_NotEquals
@@ -170,10 +160,6 @@ public final class Mismatches {
         return findings;
     }
 
-    public boolean hasPassed() {
-        return hasPassed;
-    }
-
     public Optional<Diagnostic> diagnostic() {
         return Optional.ofNullable(least).map(mismatch -> {
             String problem = "the condition " + mismatch.condition + " " + mismatch.problem;
@@ -184,7 +170,7 @@ public final class Mismatches {
     }
 
     /** Connects the marks of one plan with these mismatches. */
-    public final class Watcher {
+    final class Watcher {
         private final Map<Site, Check> checks = new HashMap<>();
 
         /** Makes a comparison follow the {@link ValueOrder}, and returns any other call as it is. */
@@ -194,7 +180,7 @@ public final class Mismatches {
 
         /** @param argument the mark's argument, after it was metered */
         Expr watch(Watched mark, Expr argument) {
-            Check check = new Check(observe(argument, mark.isDeep), mark);
+            Check check = new Check(observe(argument), mark);
             checks.put(mark.site, check);
             return check;
         }
@@ -219,7 +205,7 @@ public final class Mismatches {
         }
 
         /** Returns whether a row that has passed some watched conditions meets them, and reports its mismatches. */
-        public boolean judge(Verdict verdict, Binding row, FunctionEnv environment) {
+        private boolean judge(Verdict verdict, Binding row, FunctionEnv environment) {
             boolean isMet = true;
             for (Site site : verdict.sites) {
                 Check check = checks.get(site); // a lookup may have replaced the condition
@@ -237,15 +223,13 @@ public final class Mismatches {
         }
     }
 
-    private Expr observe(Expr expression, boolean isDeep) {
-        if (!(expression instanceof ExprFunction call)
-                || call.numArgs() == 0
-                || !(isDeep || isOperator(call) || call instanceof MeteredValues.Metered)) {
+    private Expr observe(Expr expression) {
+        if (!(expression instanceof ExprFunction call) || call.numArgs() == 0) {
             return expression;
         }
         List<Expr> arguments = new ArrayList<>(call.numArgs());
         for (Expr argument : call.getArgs()) {
-            arguments.add(observe(argument, isDeep));
+            arguments.add(observe(argument));
         }
         return compared(Expressions.withArguments(call, arguments), /* isWatched= */ true);
     }
@@ -316,7 +300,7 @@ public final class Mismatches {
         private @Nullable Mismatch decisive(Findings met, @Nullable NodeValue value, Binding row) {
             String kinds = value == null ? met.incomparable : null;
             if (kinds == null) {
-                return mark.isDeep ? met.nested : null;
+                return met.nested;
             }
             return new Mismatch(mark.site.text, "compares " + kinds, providerOf(row));
         }

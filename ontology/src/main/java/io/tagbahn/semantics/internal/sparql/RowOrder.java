@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
@@ -42,7 +43,7 @@ public final class RowOrder {
             Comparator.<Row, String>comparing(row -> row.provider().toString()).thenComparing(RowOrder::compareColumns);
 
     /**
-     * @param operands what the {@code Comparisons} read, if they have yet to be applied
+     * @param operands what the {@code RowSteps} read, if they have yet to run
      * @param columns the values of {@code ProviderQuery.columns}
      */
     public record Row(Node provider, List<@Nullable NodeValue> operands, List<@Nullable Node> columns) {}
@@ -60,6 +61,7 @@ public final class RowOrder {
     private record Key(String text, Var variable, SortKey missing) {}
 
     private final List<Key> keys = new ArrayList<>();
+    private final List<Var> variables;
     private final Comparator<List<SortKey>> byKeys;
 
     /** The unsorted rows, with the variables that {@link #keyOf} reads. */
@@ -78,11 +80,13 @@ public final class RowOrder {
             keys.add(new Key(texts.get(i), variable, missing));
         }
         this.rows = extended;
+        this.variables = keys.stream().map(Key::variable).toList();
         this.byKeys = comparatorOf(conditions);
     }
 
-    public int keyCount() {
-        return keys.size();
+    /** Returns the variables that hold the sort keys. */
+    public List<Var> variables() {
+        return variables;
     }
 
     /** Returns the terms by which a row is grouped. */
@@ -101,6 +105,27 @@ public final class RowOrder {
             key.add(term == null ? keys.get(key.size()).missing : SortKey.of(parser.apply(term)));
         }
         return new Group(key, new ArrayList<>(1));
+    }
+
+    /**
+     * Returns a key with some computed values.
+     *
+     * @param positions for each part of the key, its position among the values, or -1 if it is not computed
+     */
+    public static List<SortKey> withValues(List<SortKey> key, int[] positions, @Nullable NodeValue[] values) {
+        SortKey[] parts = new SortKey[positions.length];
+        for (int i = 0; i < parts.length; i++) {
+            NodeValue value = positions[i] < 0 ? null : values[positions[i]];
+            parts[i] = value == null ? key.get(i) : SortKey.of(value);
+        }
+        return List.of(parts);
+    }
+
+    /** Sorts some groups, and returns their distinct providers, each with its first row. */
+    public Map<Node, FirstRow> rank(List<Group> unsorted, Consumer<Diagnostic> warnings) {
+        List<Group> groups = withVersions(unsorted);
+        warnings(groups).forEach(warnings);
+        return ranks(sort(groups), _ -> true);
     }
 
     /** Returns whether any subset of the groups keeps its order, which it may not if only some of them show that a key has versions. */

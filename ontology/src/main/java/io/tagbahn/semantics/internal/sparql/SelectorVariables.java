@@ -11,5 +11,16 @@ public final class SelectorVariables {
     /** Stands for {@code NOW()}. No query can spell this name. */
     public static final Var NOW = Var.alloc("NOW()");
 
+    private static final String OPERAND = ".operand";
+
     private SelectorVariables() {}
+
+    /** Returns a variable that holds a part of an expression, for the rest of it to read later. */
+    public static Var operand(int position) {
+        return Var.alloc(OPERAND + position);
+    }
+
+    static boolean isOperand(Var variable) {
+        return variable.getName().startsWith(OPERAND);
+    }
 }

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.sparql;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Optional;
 import org.apache.jena.sparql.algebra.Op;
 import org.apache.jena.sparql.algebra.TransformCopy;
 import org.apache.jena.sparql.algebra.Transformer;
@@ -12,7 +11,6 @@ import org.apache.jena.sparql.algebra.op.OpFilter;
 import org.apache.jena.sparql.algebra.op.OpLeftJoin;
 import org.apache.jena.sparql.core.VarExprList;
 import org.apache.jena.sparql.expr.Expr;
-import org.apache.jena.sparql.expr.ExprFunction;
 import org.apache.jena.sparql.expr.ExprFunction0;
 import org.apache.jena.sparql.expr.ExprFunction1;
 import org.apache.jena.sparql.expr.ExprFunctionOp;
@@ -35,7 +33,7 @@ public final class Watched extends ExprFunction1 {
     /**
      * A watched expression of a query. It keeps its identity when the expression is copied.
      */
-    public static final class Site {
+    static final class Site {
         /** The expression as the query has it, so without any bound value. */
         final String text;
 
@@ -47,15 +45,11 @@ public final class Watched extends ExprFunction1 {
         }
     }
 
-    public final Site site;
+    final Site site;
 
-    /** Whether comparisons within other functions are watched too. */
-    final boolean isDeep;
-
-    public Watched(Expr expression, Site site, boolean isDeep) {
+    Watched(Expr expression, Site site) {
         super(expression, "watched");
         this.site = site;
-        this.isDeep = isDeep;
     }
 
     @Override
@@ -65,20 +59,29 @@ public final class Watched extends ExprFunction1 {
 
     @Override
     public Expr copy(Expr expression) {
-        return new Watched(expression, site, isDeep);
+        return new Watched(expression, site);
     }
 
     /** The last condition of a filter, which rejects the rows that its watched conditions have let pass. */
     public static final class Verdict extends ExprFunction0 {
-        public final List<Site> sites;
+        final List<Site> sites;
 
-        /** Whether the filter is the outer one, whose rows have the operands of the {@code Comparisons}. */
+        /** Whether the filter is the outer one, whose rows may be stored with their mismatches. */
         final boolean isOuter;
 
-        public Verdict(List<Site> sites, boolean isOuter) {
+        private Verdict(List<Site> sites, boolean isOuter) {
             super("verdict");
             this.sites = sites;
             this.isOuter = isOuter;
+        }
+
+        /** Returns the verdict on those of some conditions that are watched, if any are. */
+        public static Optional<Verdict> of(List<Expr> conditions, boolean isOuter) {
+            List<Site> sites = conditions.stream()
+                    .filter(Watched.class::isInstance)
+                    .map(condition -> ((Watched) condition).site)
+                    .toList();
+            return sites.isEmpty() ? Optional.empty() : Optional.of(new Verdict(sites, isOuter));
         }
 
         @Override
@@ -98,13 +101,7 @@ public final class Watched extends ExprFunction1 {
     }
 
     public static boolean hasExists(Expr expression) {
-        return contains(expression, ExprFunctionOp.class::isInstance);
-    }
-
-    private static boolean contains(Expr expression, Predicate<Expr> test) {
-        return test.test(expression)
-                || (expression instanceof ExprFunction call
-                        && call.getArgs().stream().anyMatch(argument -> contains(argument, test)));
+        return Expressions.contains(expression, ExprFunctionOp.class::isInstance);
     }
 
     /** Returns an expression as the query has it, for a diagnostic. */
@@ -145,29 +142,22 @@ public final class Watched extends ExprFunction1 {
         /** ARQ's transformer merges nested filters, so some conditions may be marked already. */
         private ExprList watch(ExprList filter) {
             ExprList conditions = new ExprList();
-            List<Site> sites = new ArrayList<>();
             for (Expr conjunct : ExprList.splitConjunction(filter)) {
-                Expr condition = conjunct instanceof Watched ? conjunct : watch(conjunct, true);
-                if (condition instanceof Watched watched) {
-                    sites.add(watched.site);
-                }
-                if (!(condition instanceof Verdict)) {
-                    conditions.add(condition);
+                if (!(conjunct instanceof Verdict)) {
+                    conditions.add(conjunct instanceof Watched ? conjunct : watch(conjunct, true));
                 }
             }
-            if (!sites.isEmpty()) {
-                conditions.add(new Verdict(sites, false));
-            }
+            Verdict.of(conditions.getList(), /* isOuter= */ false).ifPresent(conditions::add);
             return conditions;
         }
 
         private Expr watch(Expr expression, boolean isCondition) {
             boolean hasExists = hasExists(expression);
-            if (!hasExists && !contains(expression, Mismatches::isComparison)) {
+            if (!hasExists && !Expressions.contains(expression, Mismatches::isComparison)) {
                 return expression;
             }
             String text = hasExists ? "with EXISTS" : format(expression, names);
-            return new Watched(expression, new Site(text, isCondition), true);
+            return new Watched(expression, new Site(text, isCondition));
         }
     }
 }

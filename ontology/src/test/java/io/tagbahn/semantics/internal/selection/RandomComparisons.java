@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Generates descriptions, and queries whose outer filter compares them with the parameters {@code ?a} and {@code ?b}.
+ * Generates descriptions, and queries that compare them or calculate with the parameters {@code ?a} and {@code ?b}.
  * Their patterns may have the parameters {@code ?c} and {@code ?d}.
  */
 final class RandomComparisons {
@@ -83,9 +83,14 @@ final class RandomComparisons {
             "?provider :x ?x ; :z ?z VALUES ?y { 1 'a' UNDEF }",
             "?provider :y ?y ; :z ?z MINUS { ?provider :x 1 } OPTIONAL { ?provider :x ?x }",
             "{ ?owner :x ?x ; :y ?y ; :z ?z BIND (IF(?x = 1, 'text', ?owner) AS ?provider) }",
+            "?provider :x ?x ; :y ?y BIND ($CALCULATION AS ?z)",
+            "?provider :x ?x ; :z ?z BIND ($CALCULATION AS ?y) ?provider :offers []",
+            "?provider :x ?x BIND ($CALCULATION AS ?z) OPTIONAL { ?provider :y ?y } MINUS { ?provider :x 1 }",
+            "?provider :y ?y OPTIONAL { ?provider :x ?x } BIND ($CALCULATION AS ?v) BIND (COALESCE(?v, ?y) AS ?z)",
             // These use a parameter in a way that makes the rows depend on it.
             "?provider :x ?x ; :z ?z OPTIONAL { ?provider :y ?y FILTER (?y != ?b) }",
             "?provider :x ?x ; :y ?y, ?b ; :z ?z",
+            "?provider :x ?x ; :z ?z BIND (COALESCE(?b, ?x) AS ?y) ?provider :y ?y",
             "{ SELECT ?provider ?x ?y ?z { ?provider :x ?x ; :y ?y ; :z ?z FILTER (?x >= ?b) } }");
 
     /** It gives {@link #PLACES} an equivalent name, a former name, a deprecated one, and values. */
@@ -145,7 +150,24 @@ final class RandomComparisons {
             "$OPERAND NOT IN ($PARAMETER, 1)",
             "EXISTS { ?provider :x 2 } || $COMPARISON",
             "$COMPARISON && NOT EXISTS { ?provider :y ?other FILTER (?other > ?b) }",
+            "$CALCULATION $OPERATOR $OPERAND",
+            "?z $OPERATOR ?x && $COMPARISON",
             "$COMPARISON && STR(?b) != 'a'");
+
+    private static final List<String> CALCULATIONS = List.of(
+            "(?x + ?y * $PARAMETER)",
+            "($OPERAND - $PARAMETER)",
+            "(xsd:double(?x) / $PARAMETER)",
+            "STR(?x / 2 * $PARAMETER)",
+            "ABS($PARAMETER)",
+            "COALESCE(?y, $PARAMETER)",
+            "COALESCE(?x * $PARAMETER, $OPERAND, :bayern)",
+            "IF($COMPARISON, ?x, $PARAMETER)",
+            "IF(BOUND(?y) && ?x < ?y, $PARAMETER, ?provider)",
+            "IF(EXISTS { ?provider :x 2 }, $PARAMETER, ?x)",
+            "CONCAT(STR(?x), '.', STR($PARAMETER))",
+            "REPLACE(STR(?x), '1', STR($PARAMETER))",
+            "sameTerm(?x, $PARAMETER)");
 
     private static final List<String> QUERIES = List.of(
             "SELECT ?provider { $WHERE } ORDER BY $KEY LIMIT 1",
@@ -156,6 +178,10 @@ final class RandomComparisons {
             "SELECT * { $WHERE } ORDER BY $KEY",
             "SELECT ?provider (?z + 1 AS ?cost) { $WHERE } ORDER BY ?cost",
             "SELECT ?provider { $WHERE } ORDER BY (?z > ?b) $KEY",
+            "SELECT ?provider ?z ($CALCULATION AS ?cost) { $WHERE } ORDER BY DESC(?cost) $KEY",
+            "SELECT ?provider ($CALCULATION AS ?cost) ?x { $WHERE } ORDER BY $KEY",
+            "SELECT DISTINCT ?provider ($CALCULATION AS ?cost) { $WHERE }",
+            "SELECT ?provider (MAX(?x) AS ?top) { $PATTERN } GROUP BY ?provider ORDER BY (?top * ?a + AVG(?y))",
             "SELECT ?provider { $PATTERN } GROUP BY ?provider HAVING (COUNT(?x) $OPERATOR ?a) ORDER BY COUNT(?z)");
 
     private final Random random;
@@ -203,7 +229,9 @@ final class RandomComparisons {
     }
 
     String query() {
-        return PREFIXES + fill(pick(QUERIES));
+        String query = fill(pick(QUERIES));
+        boolean assignsMatchedVariable = query.matches(".*:z \\?z.* AS \\?z.*");
+        return assignsMatchedVariable ? query() : PREFIXES + query;
     }
 
     private String fill(String template) {
@@ -224,6 +252,7 @@ final class RandomComparisons {
             case "$OTHERMATCH" -> OTHER_MATCHES;
             case "$PATTERN" -> PATTERNS;
             case "$CONDITION" -> CONDITIONS;
+            case "$CALCULATION" -> CALCULATIONS;
             case "$COMPARISON" ->
                 List.of(
                         "$PARAMETER $OPERATOR $OPERAND",
@@ -233,7 +262,7 @@ final class RandomComparisons {
             case "$PARAMETER" -> List.of("?a", "?a", "?b");
             case "$OPERATOR" -> List.of("<", "<=", ">", ">=", "=", "!=");
             case "$OPERAND" -> List.of("?x", "?x", "?y", "?y", "(1 / ?x)", "STR(?y)", "COALESCE(?x, ?y)", "1");
-            case "$KEY" -> List.of("?z", "?z", "DESC(?z)", "?x", "(1 / ?z)", "DESC(STR(?y))");
+            case "$KEY" -> List.of("?z", "?z", "DESC(?z)", "?x", "(1 / ?z)", "DESC(STR(?y))", "ASC($CALCULATION)");
             default -> throw new IllegalArgumentException(placeholder);
         };
     }

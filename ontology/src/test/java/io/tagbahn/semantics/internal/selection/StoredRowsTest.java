@@ -28,13 +28,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Parameters in required patterns, and those that only the outer filter compares, select from stored rows, and nothing but the cost shows it. */
+/** A new value selects from stored rows, and nothing but the cost shows it. */
 class StoredRowsTest {
 
     private static final int SEEDS = Integer.getInteger("rows.seeds", 20);
@@ -97,6 +98,7 @@ class StoredRowsTest {
         assertThat(seen.withRanks).isGreaterThan(seen.filtered / 10);
         assertThat(seen.byIris).isGreaterThan(seen.filtered / 20);
         assertThat(seen.byLiterals).isGreaterThan(seen.filtered / 20);
+        assertThat(seen.byCalculations).isGreaterThan(seen.filtered / 100);
         assertThat(seen.withMixedKinds).isPositive();
         assertThat(seen.withMismatches).isPositive();
     }
@@ -111,6 +113,7 @@ class StoredRowsTest {
         int withMismatches;
         int byIris;
         int byLiterals;
+        int byCalculations;
     }
 
     private static void compare(
@@ -121,11 +124,14 @@ class StoredRowsTest {
             FactGraph neverStored,
             Coverage seen) {
         SparqlSelector selector = query;
+        SparqlSelector unsplit = withoutSteps(query);
         for (int i = 0; i < 32; i++) {
             for (String name : List.of("a", "b", "c", "d")) {
                 boolean isNew = i == 0 || !name.equals("b") || i > 24;
                 if (isNew && query.text().matches("(?s).*\\?" + name + "\\b.*")) {
-                    selector = selector.withTurtle(name, name.equals("d") ? source.place() : source.value());
+                    String value = name.equals("d") ? source.place() : source.value();
+                    selector = selector.withTurtle(name, value);
+                    unsplit = unsplit.withTurtle(name, value);
                 }
             }
             Providers expected = neverStored.select(selector, budget());
@@ -133,10 +139,16 @@ class StoredRowsTest {
             assertThat(List.of(filtered.orElse(expected), select(graph, selector, MEMORY)))
                     .as("%s: %s with %s", seed, query.text(), selector.values())
                     .containsOnly(expected);
+            Providers ofArq = neverStored.select(unsplit, budget());
+            assertThat(List.of(expected.iris(), expected.ranks(), expected.columns()))
+                    .as("%s: %s with %s", seed, query.text(), selector.values())
+                    .isEqualTo(List.of(ofArq.iris(), ofArq.ranks(), ofArq.columns()));
             long ranks = expected.ranks().stream().distinct().count();
             boolean isFound = filtered.isPresent() && !expected.iris().isEmpty();
             seen.byIris += isFound && selector.values().containsKey("d") ? 1 : 0;
             seen.byLiterals += isFound && selector.values().containsKey("c") ? 1 : 0;
+            seen.byCalculations +=
+                    isFound && ranks > 1 && query.text().matches("(?s).*\\?[ab].{0,3} AS \\?(cost|z).*") ? 1 : 0;
             seen.selections++;
             seen.filtered += filtered.isPresent() ? 1 : 0;
             seen.withTies += filtered.isPresent() && ranks < expected.iris().size() ? 1 : 0;
@@ -144,6 +156,16 @@ class StoredRowsTest {
             seen.withMismatches += filtered.toString().contains("the condition") ? 1 : 0;
             seen.withMixedKinds += expected.diagnostics().toString().contains("sort key") ? 1 : 0;
         }
+    }
+
+    /** Returns a query with the same meaning, all of whose expressions ARQ evaluates where they are written. */
+    private static SparqlSelector withoutSteps(SparqlSelector query) {
+        String uses = query.query().stepParameters().stream()
+                .map(name -> " FILTER (BOUND(?" + name + "))")
+                .collect(Collectors.joining("", "{ {", " } "));
+        SparqlSelector unsplit = SparqlSelector.parse(query.text().replaceFirst("\\{", uses));
+        assertThat(unsplit.query().stepParameters()).isEmpty();
+        return unsplit;
     }
 
     /** Selects as the client does, but stores at once. */
@@ -188,17 +210,79 @@ class StoredRowsTest {
             ?amount <= ?max                                   ; true
             ?amount > 0 && ?max * 2 >= ?amount && ?fee != 3   ; true
             !BOUND(?max) || ?amount IN (?max, ?fee)           ; true
-            ?amount * 2 <= ?max                               ; false
-            ?amount <= ?max && ?fee < ABS(?amount)            ; false
+            ?amount * 2 <= ?max                               ; true
+            ?amount <= ?max && ?fee < ABS(?amount)            ; true
             EXISTS { ?provider :fee ?f FILTER (?f < ?amount) } ; false
             """)
-    void onlyComparisonsAreStored(String condition, boolean isStored) {
+    void aConditionRunsOnStoredRowsUnlessItsValueIsInAPattern(String condition, boolean isStored) {
         FactGraph graph = shop(Reasoning.rdfs(), 10);
         SparqlSelector query = selector("?provider :fee ?fee ; :upTo ?max FILTER (" + condition + ")");
         use(graph, query, 3, MEMORY);
         assertThat(isStored(graph, query)).as("after three runs").isFalse();
         use(graph, query, 13, MEMORY);
         assertThat(isStored(graph, query)).isEqualTo(isStored);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ?provider :upTo ?max BIND (?max * ?amount AS ?fee)                                  | true
+            ?provider :upTo ?max BIND (?max * ?amount AS ?fee) ?provider a :card                | true
+            ?provider :upTo ?max BIND (?max * ?amount AS ?fee) FILTER (?fee > 7)                | true
+            ?provider :upTo ?max BIND (COALESCE(?unset, ?max) * ?amount AS ?fee)                | true
+            ?provider :upTo ?max BIND (?max * ?amount AS ?fee) ?other :fee ?fee ; a :card       | false
+            ?provider :upTo ?max OPTIONAL { ?provider :fee ?f BIND (?f * ?amount AS ?fee) }     | false
+            { SELECT ?provider (MIN(?f * ?amount) AS ?fee) { ?provider :fee ?f } GROUP BY ?provider } | false
+            """)
+    void aCalculationRunsOnStoredRowsUnlessAPatternOrGroupNeedsIt(String where, boolean isStored) {
+        FactGraph graph = shop(Reasoning.rdfs(), 10);
+        use(graph, selector(where), 16, MEMORY);
+
+        assertThat(isStored(graph, selector(where))).isEqualTo(isStored);
+    }
+
+    @Test
+    void aRegularExpressionReadsStoredRowsButNotOnTheCallingThread() {
+        FactGraph graph = shop(Reasoning.rdfs(), 100);
+        SparqlSelector query =
+                selector("?provider :fee ?fee ; :upTo [] ; a :card FILTER REGEX('7', STR(?fee + ?amount))");
+        Budget first = budget();
+        Providers expected = graph.select(query.with("amount", 2), first);
+        use(graph, query, 16, MEMORY);
+        Budget later = budget();
+
+        assertThat(graph.select(query.with("amount", 2), later)).isEqualTo(expected);
+        assertThat(TestFacts.names(expected)).containsExactly("p5");
+        assertThat(later.steps()).isLessThan(first.steps() * 3 / 4);
+        assertThat(isStored(graph, query)).isFalse();
+    }
+
+    @Test
+    void theDeepestCalculationRunsOnASmallStack() throws Exception {
+        FactGraph graph = shop(Reasoning.rdfs(), 10);
+        SparqlSelector query = selector("?provider :upTo ?max BIND (?amount" + " - ?max".repeat(32) + " AS ?fee)");
+        use(graph, query, 16, MEMORY);
+        FutureTask<Optional<Providers>> call =
+                new FutureTask<>(() -> graph.filterStoredRows(query.with("amount", 7), budget(), Set.of()));
+
+        Thread.ofPlatform().stackSize(192 << 10).start(call);
+
+        assertThat(call.get().map(TestFacts::names).orElseThrow()).startsWith("p9", "p8");
+    }
+
+    @Test
+    void stepsAndMemoryGrowInProportionToTheProviders() {
+        SparqlSelector query = selector("?provider :upTo ?max BIND (?max * ?amount AS ?fee)");
+        Map<Integer, Long> steps = new HashMap<>();
+        for (int providers : List.of(100, 1_000)) {
+            FactGraph graph = shop(Reasoning.rdfs(), providers);
+            use(graph, query, 16, providers * 20_000L);
+            Budget budget = budget();
+            assertThat(graph.filterStoredRows(query.with("amount", 7), budget, Set.of()))
+                    .isPresent();
+            steps.put(providers, budget.steps());
+        }
+
+        assertThat(steps.get(1_000)).isLessThanOrEqualTo(10 * steps.get(100));
     }
 
     @ParameterizedTest

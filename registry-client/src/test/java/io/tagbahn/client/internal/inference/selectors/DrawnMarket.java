@@ -231,6 +231,21 @@ final class DrawnMarket {
                 + ") }";
     }
 
+    /** Returns a group of patterns that computes {@code ?fee} from the parameter {@code ?amount}. */
+    String whereWithCalculation() {
+        String fee = pick(
+                "?flat + ?max * ?amount",
+                "COALESCE(?flat * ?amount, ?days, 50)",
+                "IF(?provider = " + provider() + ", 0, ?flat) + ?amount",
+                "IF(?amount <= ?max, ?flat, ?flat * 2) + COALESCE(?days, 0)");
+        return "{ ?provider :flatFee ?flat ; :upTo ?max " + pick(". ", "; " + VERSION_OF + " ?name ")
+                + pick("", "OPTIONAL { ?provider :days ?days } ")
+                + "BIND (" + fee + " AS ?fee) "
+                + pick("", "?provider a :payment ", "OPTIONAL { ?provider :days ?days } ")
+                + pick("", "FILTER (?fee < 11) ", "FILTER (?amount * 2 > ?max) ")
+                + "}";
+    }
+
     private String conditionOnValues() {
         String operator = pick(" < ", " <= ", " = ", " != ", " >= ", " > ");
         String days = number(pick("1", "3"));

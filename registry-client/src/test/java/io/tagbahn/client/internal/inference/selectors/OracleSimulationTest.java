@@ -43,7 +43,7 @@ final class OracleSimulationTest {
 
     private static final long SEED = Long.getLong("oracle.seed", 1);
     private static final int MARKETS = Integer.getInteger("oracle.markets", 8);
-    private static final int QUERIES = 5;
+    private static final int QUERIES = 6;
     private static final int STEPS = 8;
 
     /** A comment in place of the limit that calls and watches imply. */
@@ -104,7 +104,11 @@ final class OracleSimulationTest {
         // A plain tag about another provider counts as a statement about it only if some query reads its predicate.
         inference.follow(TestShop.selector("{ ?provider :suspended true }"));
         for (int i = 0; i < QUERIES; i++) {
-            String where = i < QUERIES - 1 ? market.where() : market.whereAboutVersions();
+            String where = switch (QUERIES - i) {
+                case 1 -> market.whereWithCalculation();
+                case 2 -> market.whereAboutVersions();
+                default -> market.where();
+            };
             Asked asked = new Asked(
                     where,
                     market.currency(),
