@@ -55,8 +55,8 @@ public final class CallerRuntime implements AutoCloseable {
 
     private final CallerContext context;
     private final HostFeed feed;
-    private final HealthMemory health;
-    private final ValueRosters values;
+    private final SelectionRosters rosters;
+    private final ValueDestinations values;
     /** Completes when the caller has closed, which releases what it owns. */
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
@@ -66,8 +66,8 @@ public final class CallerRuntime implements AutoCloseable {
     private CallerRuntime(Function<BooleanSupplier, CallerContext> withClosedFlag, HostFeed feed, Runnable end) {
         this.context = withClosedFlag.apply(() -> closed);
         this.feed = feed;
-        this.health = new HealthMemory(context, feed);
-        this.values = new ValueRosters(context, feed, health);
+        this.rosters = new SelectionRosters(context, feed);
+        this.values = new ValueDestinations(context, feed, rosters);
         var _ = ended.thenRun(end);
     }
 
@@ -161,10 +161,10 @@ public final class CallerRuntime implements AutoCloseable {
 
                 context.pool().forgetGone(context.nanos().getAsLong());
                 Stream<List<TrackedHost>> peerGroups =
-                        Stream.concat(context.roster().peerGroups().stream(), health.sweep().stream());
+                        Stream.concat(context.roster().peerGroups().stream(), rosters.sweep().stream());
                 if (context.pool().ejectOutliers(peerGroups.distinct().toList())) {
                     context.roster().ejectionsChanged();
-                    health.forgetLists();
+                    rosters.forgetLists();
                 }
                 sweepLater();
             }
@@ -192,7 +192,7 @@ public final class CallerRuntime implements AutoCloseable {
         return values.destination(selector, Urgency.AWAITED);
     }
 
-    ValueRosters values() {
+    ValueDestinations values() {
         return values;
     }
 
@@ -273,7 +273,7 @@ public final class CallerRuntime implements AutoCloseable {
 
     public List<HostView> hosts() {
         long now = context.nanos().getAsLong();
-        return Stream.concat(context.roster().members().stream(), health.recentHosts().stream())
+        return Stream.concat(context.roster().members().stream(), rosters.recentHosts().stream())
                 .distinct()
                 .map(host -> host.view(now))
                 .toList();

@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Turns the selections of one caller into rosters. All of them share the caller's {@link HostPool}, in which a host stays
  * while the copy lists it. Breakers thus work even if no value comes twice. Thread-safe.
  */
-final class HealthMemory {
+final class SelectionRosters {
     /** How long after a call its hosts count as recent. */
     private static final Duration RECENT = Duration.ofSeconds(15);
 
@@ -56,7 +56,7 @@ final class HealthMemory {
     private final Set<List<TrackedHost>> peerGroups = new HashSet<>();
 
     /** A sweep or an ejection outdates these, and the next ones too. */
-    private final Map<SelectedHosts, HostRoster> rosters = new ConcurrentHashMap<>();
+    private final Map<SelectedHosts, HostRoster> bySelection = new ConcurrentHashMap<>();
 
     /** Many values select the same hosts. */
     @GuardedBy("this")
@@ -89,22 +89,22 @@ final class HealthMemory {
 
     private record Grouped(HostSet hosts, List<TrackedHost> members) {}
 
-    HealthMemory(CallerContext context, HostFeed feed) {
+    SelectionRosters(CallerContext context, HostFeed feed) {
         this.context = context;
         this.feed = feed;
     }
 
     /** Returns the roster of a selection, which never changes. */
     HostRoster rosterOf(SelectedHosts selection) {
-        HostRoster known = rosters.get(selection);
+        HostRoster known = bySelection.get(selection);
         return known != null ? known : remember(selection);
     }
 
     private synchronized HostRoster remember(SelectedHosts selection) {
-        if (rosters.size() >= ROSTERS_MAX) {
-            rosters.clear();
+        if (bySelection.size() >= ROSTERS_MAX) {
+            bySelection.clear();
         }
-        return rosters.computeIfAbsent(selection, this::newRoster);
+        return bySelection.computeIfAbsent(selection, this::newRoster);
     }
 
     private synchronized HostRoster newRoster(SelectedHosts selection) {
@@ -185,7 +185,7 @@ final class HealthMemory {
     }
 
     synchronized void forgetLists() {
-        rosters.clear();
+        bySelection.clear();
         recent.clear();
         recentHosts = 0;
     }

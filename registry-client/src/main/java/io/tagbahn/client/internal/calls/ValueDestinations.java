@@ -18,19 +18,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the hosts for the values that the calls of one caller bring. Thread-safe. */
-final class ValueRosters {
+final class ValueDestinations {
     /** How often a call selects again while the copy cannot load. */
     private static final Duration RETRY = Duration.ofMillis(100);
 
     private final CallerContext context;
     private final HostFeed feed;
-    private final HealthMemory health;
+    private final SelectionRosters rosters;
     private final AtomicInteger waitingNew = new AtomicInteger();
 
-    ValueRosters(CallerContext context, HostFeed feed, HealthMemory health) {
+    ValueDestinations(CallerContext context, HostFeed feed, SelectionRosters rosters) {
         this.context = context;
         this.feed = feed;
-        this.health = health;
+        this.rosters = rosters;
     }
 
     /** @throws InvalidArgument if the selector cannot run */
@@ -82,13 +82,13 @@ final class ValueRosters {
             CompletableFuture<SelectedHosts> hosts = feed.select(
                     selector, urgency, (deadlineNanos - context.nanos().getAsLong()) / 4);
             if (hosts.state() == Future.State.SUCCESS) {
-                return health.rosterOf(hosts.resultNow()).first();
+                return rosters.rosterOf(hosts.resultNow()).first();
             }
             query = hosts;
             if (hasEnded) {
                 hosts.cancel(false);
             }
-            return hosts.thenApply(health::rosterOf);
+            return hosts.thenApply(rosters::rosterOf);
         }
 
         /** Calls that wait fill the bulkhead, so they wait for the registry only while no other call can succeed. */
@@ -98,7 +98,7 @@ final class ValueRosters {
                     || context.isClosed().getAsBoolean()
                     || feed.isReady()
                     || context.roster().hosts().known()
-                    || health.hasHosts());
+                    || rosters.hasHosts());
         }
 
         private CompletableFuture<HostRoster> selectLater(Throwable error, long deadlineNanos) {
