@@ -126,9 +126,9 @@ public final class SemanticCopy implements AutoCloseable {
     }
 
     /**
-     * Finds the live instances of the providers that a SPARQL query selects, in the query's order. From the second use of a set of
-     * values, its query runs again only after the facts or the conclusions have changed.
-     * The first selector makes the reasoner keep its graph in memory.
+     * Finds the live instances of the providers that a SPARQL query selects, in the query's order. For recent values,
+     * the query runs again only after the facts or the conclusions have changed. The first selector makes the reasoner
+     * keep its graph in memory.
      *
      * @throws InvalidArgument if the reasoner does not {@linkplain Reasoning#withTags read the tags}, a variable lacks a value, or
      *     the query exceeds the reasoner's limits and has no earlier result

@@ -25,15 +25,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Calls a service through client-side load balancing. It watches the service's instances ("hosts") in the registry,
  * picks one for each attempt, and applies a deadline, retries, circuit breakers, a bulkhead, outlier ejection and
- * throttling. For HTTP, wrap it in an {@link HttpCaller}. For any other protocol or client, supply the function that sends the request:
+ * throttling. For HTTP, wrap it in an {@link HttpCaller}. For any other protocol or client, supply the function that
+ * sends the request:
  *
  * <pre>{@code
  * Caller books = Caller.of(registry, CallTarget.named("books"));
  * String page = books.call(Idempotency.IDEMPOTENT, host -> http.get(host.address(), "/page/7", host.remaining()));
  * }</pre>
  *
- * <p>To choose among providers by their descriptions, create it {@linkplain #of(RegistryClient, SparqlSelector) with a SPARQL query},
- * which Apache Jena runs in this process.
+ * <p>To choose among providers by their descriptions, create it {@linkplain #of(RegistryClient, SparqlSelector) with a
+ * SPARQL query}, which Apache Jena runs in this process.
  *
  * <p>Use one caller per service and process, because its host statistics and limits cover all of its calls. Close it
  * before the registry client. Thread-safe.
@@ -83,9 +84,10 @@ public final class Caller implements AutoCloseable {
     }
 
     /**
-     * Creates a caller with {@link CallerConfig#defaults} for the hosts that a SPARQL query selects. It reasons with RDFS over the tags,
-     * and otherwise behaves like {@link #of(SemanticCopy, HostQuery)}. Such callers of one client and namespace share a {@link
-     * SemanticCopy}, which closes with the last of them. It loads in the background, so call {@link #awaitReady} first.
+     * Creates a caller with {@link CallerConfig#defaults} for the hosts that a SPARQL query selects. It reasons with
+     * RDFS over the tags, and otherwise behaves like {@link #of(SemanticCopy, HostQuery)}. Such callers of one client
+     * and namespace share a {@link SemanticCopy}, which closes with the last of them. It loads in the background, so
+     * call {@link #awaitReady} first.
      *
      * @since 0.6.0
      */
@@ -103,7 +105,8 @@ public final class Caller implements AutoCloseable {
     }
 
     /**
-     * Like {@link #of(RegistryClient, CallTarget, CallerConfig, Function, CallListener)}, for the hosts that a SPARQL query selects.
+     * Like {@link #of(RegistryClient, CallTarget, CallerConfig, Function, CallListener)}, for the hosts that a SPARQL
+     * query selects.
      *
      * @since 0.10.0
      */
@@ -127,17 +130,19 @@ public final class Caller implements AutoCloseable {
     }
 
     /**
-     * Creates a caller with {@link CallerConfig#defaults} for the hosts that inference in the client selects with a {@link MatchQuery} or a
-     * {@link SparqlSelector}. Calls wait, within their deadline, for the first host list, so call {@link #awaitReady} first. Close the caller
-     * before the copy.
+     * Creates a caller with {@link CallerConfig#defaults} for the hosts that inference in the client selects with a
+     * {@link MatchQuery} or a {@link SparqlSelector}. Calls wait, within their deadline, for the first host list, so
+     * call {@link #awaitReady} first. Close the caller before the copy.
      *
-     * <p>{@link SpreadConfig#keepWhenEmpty} applies only to hosts that vanish, not to one that deregisters, is drained or no longer matches.
+     * <p>{@link SpreadConfig#keepWhenEmpty} applies only to hosts that vanish, not to one that deregisters, is drained
+     * or no longer matches.
      *
-     * <p>Calls are spread over all selected hosts, so a selector's {@code ORDER BY} steers them only together with {@code LIMIT}. The next ten
-     * providers are then backups, which get a call only if no better host can take it. Under {@code LIMIT n}, at most {@code n} providers
-     * may have executed one call.
+     * <p>Calls are spread over all selected hosts, so a selector's {@code ORDER BY} steers them only together with
+     * {@code LIMIT}. The next ten providers are then backups, which get a call only if no better host can take it.
+     * Under {@code LIMIT n}, at most {@code n} providers may have executed one call.
      *
-     * <p>If a selector lacks a value, every call must {@linkplain #call(SparqlSelector, Idempotency, HostCall) bring its own}.
+     * <p>If a selector lacks a value, every call must {@linkplain #call(SparqlSelector, Idempotency, HostCall) bring
+     * its own}.
      *
      * @throws InvalidArgument if the query is a selector, and the copy's reasoner does not read the tags
      */
@@ -177,13 +182,15 @@ public final class Caller implements AutoCloseable {
     }
 
     /**
-     * Waits until a call would need no response from the registry. A caller is also ready if it knows that the target has no hosts.
+     * Waits until a call would need no response from the registry. A caller is also ready if it knows that the target
+     * has no hosts.
      *
-     * <p>A selector's query has then run once, so the first call does not have to load Jena's code. No host gets a request for this.
+     * <p>A selector's query has then run once, so the first call does not have to load Jena's code. No host gets a
+     * request for this.
      *
      * @return false if the wait timed out. The caller keeps trying
-     * @throws RegistryException if the registry refuses the caller, for example because of its token, if the tags do not fit into
-     *     the heap, or if the query or the reasoner fails
+     * @throws RegistryException if the registry refuses the caller, for example because of its token, if the tags do
+     *     not fit into the heap, or if the query or the reasoner fails
      * @throws CallRejected if the caller is closed
      * @since 0.6.0
      */
@@ -212,8 +219,9 @@ public final class Caller implements AutoCloseable {
     }
 
     /**
-     * Makes a blocking call to the hosts that a selector chooses, which is typically the caller's own with other values. All calls share
-     * the circuit breakers, the retry budget and the bulkhead. The first call with a set of values waits for the query, within its timeout.
+     * Makes a blocking call to the hosts that a selector chooses, which is typically the caller's own with other
+     * values. All calls share the circuit breakers, the retry budget and the bulkhead. A call waits for the query,
+     * within its timeout, if its values are new or the facts have changed.
      *
      * @throws InvalidArgument if the selector lacks a value, or the caller has no {@link SemanticCopy} that can run it
      * @since 0.10.0
@@ -222,7 +230,9 @@ public final class Caller implements AutoCloseable {
         return call(selector, runtime.context().config().timeout(), idempotency, call);
     }
 
-    /** Like {@link #call(SparqlSelector, Idempotency, HostCall)}, with its own timeout in place of the configured one. */
+    /**
+     * Like {@link #call(SparqlSelector, Idempotency, HostCall)}, with its own timeout in place of the configured one.
+     */
     public <T extends @Nullable Object> T call(
             SparqlSelector selector, Duration timeout, Idempotency idempotency, HostCall<T> call) {
         return runtime.callAt(runtime.destinationOf(selector), timeout, idempotency, call);
@@ -246,7 +256,8 @@ public final class Caller implements AutoCloseable {
     }
 
     /**
-     * The non-blocking form of {@link #call(SparqlSelector, Idempotency, HostCall)}. It throws at once if the selector cannot run.
+     * The non-blocking form of {@link #call(SparqlSelector, Idempotency, HostCall)}. It throws at once if the selector
+     * cannot run.
      *
      * @since 0.10.0
      */
@@ -255,7 +266,10 @@ public final class Caller implements AutoCloseable {
         return callAsync(selector, runtime.context().config().timeout(), idempotency, call);
     }
 
-    /** Like {@link #callAsync(SparqlSelector, Idempotency, AsyncHostCall)}, with its own timeout in place of the configured one. */
+    /**
+     * Like {@link #callAsync(SparqlSelector, Idempotency, AsyncHostCall)}, with its own timeout in place of the
+     * configured one.
+     */
     public <T extends @Nullable Object> CompletionStage<T> callAsync(
             SparqlSelector selector, Duration timeout, Idempotency idempotency, AsyncHostCall<T> call) {
         return runtime.callAsyncAt(runtime.destinationOf(selector), timeout, idempotency, call);
@@ -268,7 +282,9 @@ public final class Caller implements AutoCloseable {
         return runtime.counters();
     }
 
-    /** Returns a snapshot of the known hosts and their state. It has those that recent values select, but no backups. */
+    /**
+     * Returns a snapshot of the known hosts and their state. It has those that recent values select, but no backups.
+     */
     public List<HostView> hosts() {
         return runtime.hosts();
     }

@@ -22,7 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The feed of a caller over a copy. It follows the caller's own query if that is complete, and the candidates of a selector. */
+/** The feed of a caller over a copy. It watches the caller's own query, and selects for other values. */
 public final class CopyFeed implements HostFeed {
 
     private final CopyEngine copy;

@@ -13,8 +13,8 @@ interface Destination {
     CallTarget target();
 
     /**
-     * Returns the hosts once they are known, or fails if waiting would not help. A call asks only once it has passed the bulkhead,
-     * because new values start a query.
+     * Returns the hosts once they are known, or fails if waiting would not help. A call asks only once it has passed
+     * the bulkhead, because new values start a query.
      */
     CompletableFuture<HostRoster> rosterUntil(long deadlineNanos);
 

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Turns the selections of one caller into rosters. All of them share the caller's {@link HostPool}, in which a host stays
- * while the copy lists it. Breakers thus work even if no value comes twice. Thread-safe.
+ * Turns the selections of one caller into rosters. All of them share the caller's {@link HostPool}, in which a host
+ * stays while the copy lists it. Breakers thus work even if no value comes twice. Thread-safe.
  */
 final class SelectionRosters {
     /** How long after a call its hosts count as recent. */
@@ -166,7 +166,7 @@ final class SelectionRosters {
         }
     }
 
-    /** Releases the hosts that have left, and returns the groups of hosts that have shared calls since the last sweep. */
+    /** Releases the hosts that have left, and returns the groups that have shared calls since the last sweep. */
     synchronized List<List<TrackedHost>> sweep() {
         kept.values().removeIf(isInUse -> !isInUse);
         kept.replaceAll((_, _) -> false);

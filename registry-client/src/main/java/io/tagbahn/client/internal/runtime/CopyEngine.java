@@ -31,15 +31,18 @@ public interface CopyEngine {
     void requireRunnable(HostQuery query);
 
     /**
-     * Returns the answer of {@code SemanticCopy.select}, on a thread that must not block. Cancelling it skips a query that
-     * nobody else needs.
+     * Returns the answer of {@code SemanticCopy.select}, on a thread that must not block. Cancelling it skips a query
+     * that nobody else needs.
      */
     CompletableFuture<SemanticAnswer> lookUp(SparqlSelector selector, Urgency urgency);
 
     /** Returns an empty memory for the selections of one caller. The parameters are those of its constructor. */
     SelectionMemory newMemory(Duration gracePeriod, BiConsumer<SparqlSelector, SelectedHosts> listener);
 
-    /** Runs a selector once, without telling the registry. The result is empty if that fails, unless all values would be refused. */
+    /**
+     * Runs a selector once, without telling the registry. The result is empty if that fails, unless all values would be
+     * refused.
+     */
     CompletableFuture<Optional<SelectedHosts>> warmUp(SparqlSelector selector);
 
     /** Delivers a query's result and its changes. The query is not evicted meanwhile. */

@@ -49,7 +49,9 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The state of a {@code SemanticCopy}: the mirrored tags and ontologies, and the queries that it follows. Thread-safe. */
+/**
+ * The state of a {@code SemanticCopy}: the mirrored tags and ontologies, and the queries that it follows. Thread-safe.
+ */
 public final class CopyRuntime implements CopyEngine {
 
     private static final Logger log = LoggerFactory.getLogger(CopyRuntime.class);

@@ -61,7 +61,7 @@ final class ConceptHosts {
     /** Those of the absences whose hosts the registry no longer offers. */
     private final Map<Absence, DeployOrder.Departure> departures = new HashMap<>();
 
-    /** The tag of each host that has left, oldest first. A caller may call such a host again if it has only vanished. */
+    /** The tag of each host that has left, oldest first. Callers may retain one that has only vanished. */
     private final Map<InstanceId, String> formerTags = new LinkedHashMap<>();
 
     /** Those of the former hosts that are known not to match. */
@@ -151,7 +151,7 @@ final class ConceptHosts {
         return absences.values().stream().findFirst().map(Absence::sinceNanos);
     }
 
-    /** Notes which hosts have gone, drops those that are registered and no longer match, and returns whether it has dropped any. */
+    /** Notes which hosts have gone, and drops the registered ones that no longer match. Returns whether it did. */
     boolean settle(MissingHosts.Report report, Set<InstanceId> matching) {
         return absences.values().removeIf(absence -> {
             InstanceId id = absence.instance().id();

@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Logs why a copy cannot start or follow the registry. A cause is logged once, however many parts of the copy it affects and
- * however often they retry. It is logged again only if it returns after all of them have recovered. Not thread-safe.
+ * Logs why a copy cannot start or follow the registry. A cause is logged once, however many parts of the copy it
+ * affects and however often they retry. It is logged again only if it returns after all of them have recovered. Not
+ * thread-safe.
  */
 final class CopyFailures {
 

@@ -42,8 +42,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tags of one namespace that match one query by concept, and their hosts. Only new tags are matched and explained, unless the closure has
- * changed or more tags match than the query's limit.  Confined to the copy's thread.
+ * The tags of one namespace that match one query by concept, and their hosts. Only new tags are matched and explained,
+ * unless the closure has changed or more tags match than the query's limit.  Confined to the copy's thread.
  */
 final class FollowedConcept implements HostWatches.Subscriber {
 
@@ -73,13 +73,19 @@ final class FollowedConcept implements HostWatches.Subscriber {
     /** The tags whose hosts are on their way, with the time since which the answer has lacked them, oldest first. */
     private final Map<String, Long> pendingSinceNanos = new LinkedHashMap<>();
 
-    /** The pending tags that the first answer waits for. A later answer waits for them only if it would have no host to call. */
+    /**
+     * The pending tags that the first answer waits for. A later answer waits for them only if it would have no host to
+     * call.
+     */
     private final Set<String> awaited = new HashSet<>();
 
     /** The tags whose watches are failing or marked. */
     private final Map<String, HostWatches.Hosts> degraded = new HashMap<>();
 
-    /** Since when the tags had been behind at the last answer. New matches inherit this time, so a stale answer stays stale until their hosts arrive. */
+    /**
+     * Since when the tags had been behind at the last answer. New matches inherit this time, so a stale answer stays
+     * stale until their hosts arrive.
+     */
     private OptionalLong laggedSinceNanos = OptionalLong.empty();
 
     private volatile @Nullable Search search;

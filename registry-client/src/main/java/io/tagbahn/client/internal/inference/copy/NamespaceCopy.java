@@ -37,8 +37,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The part of a {@code SemanticCopy} for one namespace: its tags, and the instances of those that a query matches. Confined
- * to the copy's thread, except where noted.
+ * The part of a {@code SemanticCopy} for one namespace: its tags, and the instances of those that a query matches.
+ * Confined to the copy's thread, except where noted.
  */
 final class NamespaceCopy implements NamespaceTags.Listener {
 
@@ -235,7 +235,10 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         lingerIfUnused();
     }
 
-    /** Returns whether no value of a selector would wait for the registry. A selector whose facts cannot be read fails at once. */
+    /**
+     * Returns whether no value of a selector would wait for the registry. A selector whose facts cannot be read fails
+     * at once.
+     */
     boolean isReadyFor(SparqlSelector selector) {
         return states.filter(known -> known.isReadyFor(selector)).isPresent()
                 || tags.runs()

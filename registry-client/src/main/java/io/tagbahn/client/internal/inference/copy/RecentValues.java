@@ -21,11 +21,13 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Remembers the last sets of values that a copy was asked, and reports their selections again after the facts have changed.
- * Otherwise, the report of a value that is rarely asked would block the drain of a provider that has a successor.
+ * Remembers the last sets of values that a copy was asked, and reports their selections again after the facts have
+ * changed. Otherwise, the report of a value that is rarely asked would block the drain of a provider that has a
+ * successor.
  *
- * <p>A change takes two reviews. The second ends with a cutoff, which outdates all reports up to the end of the first. Replicas of a
- * caller share their reports, and each has had a review of its own between those two times, so their values keep counting.
+ * <p>A change takes two reviews. The second ends with a cutoff, which outdates all reports up to the end of the first.
+ * Replicas of a caller share their reports, and each has had a review of its own between those two times, so their
+ * values keep counting.
  *
  * <p>Thread-safe, but only one review may run at a time.
  */

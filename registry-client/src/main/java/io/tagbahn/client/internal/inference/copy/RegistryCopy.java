@@ -45,12 +45,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The data from which a {@code SemanticCopy} answers: the ontologies, the client's namespace and its fallbacks. Confined to
- * the copy's thread, except where noted.
+ * The data from which a {@code SemanticCopy} answers: the ontologies, the client's namespace and its fallbacks.
+ * Confined to the copy's thread, except where noted.
  *
- * <p>The fallback list is fetched, and a fallback is copied, only once a query has found nothing before it,
- * or a caller has {@linkplain #prepare prepared} a selector. If the token
- * may not list a fallback, or the ontologies do not fit the heap, the registry runs the query, and its result is watched instead.
+ * <p>The fallback list is fetched, and a fallback is copied, only once a query has found nothing before it, or a caller
+ * has {@linkplain #prepare prepared} a selector. If the token may not list a fallback, or the ontologies do not fit the
+ * heap, the registry runs the query, and its result is watched instead.
  */
 public final class RegistryCopy {
 
@@ -133,7 +133,10 @@ public final class RegistryCopy {
         });
     }
 
-    /** Starts loading. The result completes when the tags have arrived, and the ontologies are compiled or have failed. Thread-safe. */
+    /**
+     * Starts loading. The result completes when the tags have arrived, and the ontologies are compiled or have failed.
+     * Thread-safe.
+     */
     public CompletableFuture<Void> start() {
         own.start();
         ontologies.start();
@@ -228,8 +231,8 @@ public final class RegistryCopy {
     }
 
     /**
-     * Returns the result of a query, or empty if data is still on its way. The listeners hear of every change to it until
-     * the query is {@linkplain #release released}.
+     * Returns the result of a query, or empty if data is still on its way. The listeners hear of every change to it
+     * until the query is {@linkplain #release released}.
      *
      * @throws RegistryException if the query is invalid, or if the data cannot be kept current
      */
@@ -245,7 +248,7 @@ public final class RegistryCopy {
         }
     }
 
-    /** Notes the outcome for a query. An invalid one is reported to whoever asked it, and the reasoner logs for itself. */
+    /** Logs a query's failure once. An invalid query is not logged, because whoever asked it gets the error. */
     void logFailure(Object query, Optional<RegistryException> failure) {
         failures.update(
                 query, failure.filter(error -> Failures.isTooLarge(error) || !Failures.isInvalidRequest(error)));
@@ -470,7 +473,10 @@ public final class RegistryCopy {
         return Stream.concat(Stream.of(own), fallbacks.values().stream());
     }
 
-    /** Follows the candidates of a selector in the namespace and in its fallbacks, because any call may bring a value that needs them. */
+    /**
+     * Follows the candidates of a selector in the namespace and in its fallbacks, because any call may bring a value
+     * that needs them.
+     */
     public void prepare(Preparation preparation) {
         thread.assertCurrent();
         preparations.add(preparation);

@@ -24,9 +24,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Follows the hosts that a query of a copy has lost, but that its result or its callers still retain. Hosts are retained in case
- * the registry has merely lost them, so this class reads their records and rejects those that were withdrawn or no longer match.
- * That includes a host that stops and returns with other facts. Confined to the copy's thread.
+ * Follows the hosts that a query of a copy has lost, but that its result or its callers still retain. Hosts are
+ * retained in case the registry has merely lost them, so this class reads their records and rejects those that were
+ * withdrawn or no longer match. That includes a host that stops and returns with other facts. Confined to the copy's
+ * thread.
  */
 final class RetainedHosts {
 
@@ -55,7 +56,9 @@ final class RetainedHosts {
         this.missing = client.missingHosts().subscribe(/* readsRecords= */ true, thread, this::judge);
     }
 
-    /** Follows the hosts of an earlier result for this long, except those that the next {@link #update} finds selected. */
+    /**
+     * Follows the hosts of an earlier result for this long, except those that the next {@link #update} finds selected.
+     */
     void retain(SemanticAnswer earlier, Duration time) {
         thread.assertCurrent();
         long untilNanos = client.nanos().getAsLong() + time.toNanos();

@@ -56,7 +56,7 @@ final class SavedSelection {
         });
     }
 
-    /** Returns the copy's hosts with the saved ones, or empty once none of those stays. Call it on the copy's thread. */
+    /** Adds the saved hosts to the copy's, on the copy's thread. Returns empty once none of them stays. */
     Optional<SelectedHosts> afterOutage(Inferred found, SelectionRun run, Duration lifetime) {
         SemanticAnswer fresh = found.answer();
         retained.retain(result.result().orElseThrow(), client.config().kept().refillTime());

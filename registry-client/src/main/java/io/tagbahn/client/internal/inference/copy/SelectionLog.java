@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs changes of the providers that the selectors of one copy choose. It logs no values, because they may come from end users. Thread-safe. */
+/**
+ * Logs changes of the providers that the selectors of one copy choose. It logs no values, because they may come from
+ * end users. Thread-safe.
+ */
 final class SelectionLog {
 
     private static final Logger log = LoggerFactory.getLogger(SelectionLog.class);

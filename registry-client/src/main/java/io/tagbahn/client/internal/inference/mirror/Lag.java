@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** Collects the reasons why an answer of the client's inference may be out of date, and what it was selected from. Written by one thread at a time. */
+/**
+ * Collects the reasons why an answer of the client's inference may be out of date, and what it was selected from.
+ * Written by one thread at a time.
+ */
 public final class Lag {
 
     /** How long an answer waits for a change to be processed. After that, the previous state is served as stale. */

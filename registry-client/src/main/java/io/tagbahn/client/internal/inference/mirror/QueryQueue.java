@@ -23,9 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Runs the queries of one namespace beside each other, so that a slow one delays no other. A query that a call or a lookup waits
- * for runs before those that only refresh a result. The newest of those runs first, because under overload the oldest calls are about to
- * run out of time. Thread-safe.
+ * Runs the queries of one namespace beside each other, so that a slow one delays no other. A query that a call or a
+ * lookup waits for runs before those that only refresh a result. The newest of those runs first, because under overload
+ * the oldest calls are about to run out of time. Thread-safe.
  */
 public final class QueryQueue {
 

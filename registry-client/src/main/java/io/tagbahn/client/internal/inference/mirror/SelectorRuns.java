@@ -43,7 +43,7 @@ public final class SelectorRuns {
     /** The thread of a call may be an event loop. */
     private static final Duration FILTER_TIME_MAX = Duration.ofMillis(10);
 
-    /** Stands for the text of all queries that are being stored. They take turns, and do not wait behind the runs that they would save. */
+    /** The queue in which rows are stored. It is separate, so that storing does not wait behind whole runs. */
     private static final String STORING = "";
 
     private record Run(Backlog backlog, ReasonerRuns.Graph graph, CompletableFuture<Void> done) {}
@@ -130,7 +130,10 @@ public final class SelectorRuns {
         });
     }
 
-    /** Returns the result of {@link #select}, or empty if that would take too long for the thread of a call. Thread-safe. */
+    /**
+     * Returns the result of {@link #select}, or empty if that would take too long for the thread of a call.
+     * Thread-safe.
+     */
     public Optional<Providers> filterStoredRows(SparqlSelector selector, FactGraph graph) {
         Budget budget = new Budget(
                 graph.limits().size(),
@@ -160,8 +163,8 @@ public final class SelectorRuns {
     }
 
     /**
-     * The time includes the wait for a thread, which bounds the queues. It ends before a lookup would time out, because that
-     * would hide the cause and look like an outage of the registry.
+     * The time includes the wait for a thread, which bounds the queues. It ends before a lookup would time out, because
+     * that would hide the cause and look like an outage of the registry.
      */
     public Budget budget(SparqlSelector selector, long askedNanos, ReasoningLimits limits) {
         Duration ofLookup = client.config().inference().timeout().dividedBy(2);
@@ -255,7 +258,10 @@ public final class SelectorRuns {
             return !readsNewGraph() && failure.isEmpty() && graph().isPresent() ? providers : Optional.empty();
         }
 
-        /** Completes when the query has read the present graph. If there is an earlier result, it gives up after a moment. */
+        /**
+         * Completes when the query has read the present graph. If there is an earlier result, it gives up after a
+         * moment.
+         */
         public CompletableFuture<Void> await(Lag lag) {
             repeatAtPresentTime();
             update();
@@ -338,7 +344,10 @@ public final class SelectorRuns {
             failure = Optional.of(reason);
         }
 
-        /** A failing query pauses before it reads the next change. It is also repeated later, because the machine may have been busy. */
+        /**
+         * A failing query pauses before it reads the next change. It is repeated later even without a change, because
+         * the machine may have been busy.
+         */
         private void fail(Throwable cause, RunCost cost) {
             InvalidArgument reason = asInvalidQuery(selector, cause);
             setFailure(reason);

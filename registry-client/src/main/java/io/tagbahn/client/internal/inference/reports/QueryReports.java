@@ -34,9 +34,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the registry which queries the client answers itself, so that the record of callers has the application's question. A query that
- * is in use is sent once per interval. With a reasoner, it is sent as a {@link SelectionReport}, and again whenever that changes.
- * Reports go out in rounds, one round at a time, and only closing the client waits for them. Thread-safe.
+ * Tells the registry which queries the client answers itself, so that the record of callers has the application's
+ * question. A query that is in use is sent once per interval. With a reasoner, it is sent as a {@link SelectionReport},
+ * and again whenever that changes. Reports go out in rounds, one round at a time, and only closing the client waits for
+ * them. Thread-safe.
  */
 public final class QueryReports {
 
@@ -53,7 +54,10 @@ public final class QueryReports {
     /** The changes of a selection within this time share one report. */
     private static final Duration CHANGE_DELAY = Duration.ofMillis(500);
 
-    /** Beyond this number of queries, those that have been sent are forgotten, and are thus sent again at their next use. */
+    /**
+     * Beyond this number of queries, those that have been sent are forgotten, and are thus sent again at their next
+     * use.
+     */
     private static final int QUERIES_MAX = 2_000;
 
     private static final int CALLS_MAX = 16;
@@ -94,7 +98,7 @@ public final class QueryReports {
     private final CoalescingTask sendTask;
     private final Map<HostQuery, Usage> usages = new ConcurrentHashMap<>();
 
-    /** How far the foremost clock of any node is ahead of the client's ticker. It keeps the client's reports in order on all nodes. */
+    /** The greatest lead of a node's clock over the client's ticker, by which reports stay in order on all nodes. */
     private final AtomicLong clockOffsetMillis = new AtomicLong(Long.MIN_VALUE);
 
     @GuardedBy("this")
@@ -174,7 +178,10 @@ public final class QueryReports {
         }
     }
 
-    /** Notes a new answer to a query. Call it before the application gets the answer, because it may then close the client. */
+    /**
+     * Notes a new answer to a query. Call it before the application gets the answer, because it may then close the
+     * client.
+     */
     public void answered(HostQuery query, Source source) {
         Usage usage = usages.get(query);
         if (usage != null && !ontologies.infersLikeTheRegistry() && !runtime.isClosed()) {
@@ -306,7 +313,10 @@ public final class QueryReports {
                 new SelectionReport.Delivery(content.report(), content.services(), idle, nextReportMillis(usage)));
     }
 
-    /** Tells the registry that the reports of a selector's values from before a {@linkplain #nodeMillis time} no longer count. */
+    /**
+     * Tells the registry that the reports of a selector's values from before a {@linkplain #nodeMillis time} no longer
+     * count.
+     */
     public CompletableFuture<Void> cutOff(SparqlSelector selector, long atMillis, Duration idle) {
         return deliver(
                 new SelectionReport.Delivery(writer.cutoff(selector), List.of(), idle, OptionalLong.of(atMillis)));

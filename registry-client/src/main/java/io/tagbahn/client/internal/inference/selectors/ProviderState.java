@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * What every selector of a copy reads in one namespace: a graph, and the hosts of that graph's providers. An answer depends
- * only on this state, the query and its values. Immutable and thread-safe.
+ * What every selector of a copy reads in one namespace: a graph, and the hosts of that graph's providers. An answer
+ * depends only on this state, the query and its values. Immutable and thread-safe.
  *
  * @param hosts by tag
  * @param queries the texts of the selectors whose candidates are followed
@@ -45,7 +45,10 @@ public record ProviderState(
         RETAINED,
         /** All instances stay only for that reason. */
         LOST,
-        /** The tag was fetched on demand and has never had a host. Its hosts may have moved to a description that the state lacks. */
+        /**
+         * The tag was fetched on demand and has never had a host. Its hosts may have moved to a description that the
+         * state lacks.
+         */
         VACANT
     }
 
@@ -71,9 +74,9 @@ public record ProviderState(
     }
 
     /**
-     * Returns the hosts of a tag for the providers of a former graph. Those of its hosts that are still registered stay,
-     * even if they have other tags now. A new host that disagrees with others is left out, because the former graph would
-     * judge it by their statements.
+     * Returns the hosts of a tag for the providers of a former graph. Those of its hosts that are still registered
+     * stay, even if they have other tags now. A new host that disagrees with others is left out, because the former
+     * graph would judge it by their statements.
      *
      * @param onDeparture called if a host has gone, whose successor only this state's graph may have
      */

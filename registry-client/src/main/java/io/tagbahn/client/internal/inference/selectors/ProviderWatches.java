@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Watches the tags of providers for all selectors of one namespace: those that are pinned, and the most recently used of the
- * others. Confined to the copy's thread.
+ * Watches the tags of providers for all selectors of one namespace: those that are pinned, and the most recently used
+ * of the others. Confined to the copy's thread.
  */
 public final class ProviderWatches implements HostWatches.Subscriber {
 

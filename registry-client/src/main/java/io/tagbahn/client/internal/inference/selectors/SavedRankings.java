@@ -25,8 +25,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Keeps the rankings of selectors in the cache file, which can hold only answers. There, the distance of a match is its tier, which
- * is 0 for the selected hosts, and its explanation is its provider.
+ * Keeps the rankings of selectors in the cache file, which can hold only answers. There, the distance of a match is its
+ * tier, which is 0 for the selected hosts, and its explanation is its provider.
  */
 public final class SavedRankings {
 

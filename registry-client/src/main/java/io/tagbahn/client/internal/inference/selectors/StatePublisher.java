@@ -35,9 +35,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the {@link ProviderState} of one namespace up to date. It follows the hosts of each query's candidates, which are the
- * providers that some value could select. A new graph enters the state only when the hosts of its candidates have arrived.
- * Confined to the copy's thread, except where noted.
+ * Keeps the {@link ProviderState} of one namespace up to date. It follows the hosts of each query's candidates, which
+ * are the providers that some value could select. A new graph enters the state only when the hosts of its candidates
+ * have arrived. Confined to the copy's thread, except where noted.
  */
 public final class StatePublisher {
 
@@ -134,7 +134,10 @@ public final class StatePublisher {
             return judged;
         }
 
-        /** A host that is missing under one of its statements seems to disagree, so the answers are as degraded as those tags. */
+        /**
+         * A host that is missing under one of its statements seems to disagree, so the answers are as degraded as those
+         * tags.
+         */
         DegradedReason reasonOfDisputes() {
             return judged.facts().disputes().statements().values().stream()
                     .flatMap(List::stream)
@@ -142,7 +145,10 @@ public final class StatePublisher {
                     .reduce(DegradedReason.NONE, DegradedReason::worst);
         }
 
-        /** Returns whether the hosts of a query's statements are on their way, without which it could choose a wrong host. */
+        /**
+         * Returns whether the hosts of a query's statements are on their way, without which it could choose a wrong
+         * host.
+         */
         boolean lacksFactHosts(String text) {
             return factHosts.containsKey(text) && hostsOf(text).anyMatch(hosts -> hosts.status() == Status.UNKNOWN);
         }

@@ -35,10 +35,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the vanished hosts of one namespace that a selector would choose, whatever its values. Their descriptions cannot stay in the graph,
- * where they would hide other providers from a query for the lowest fee. So each host keeps the state from before it vanished, unless the
- * heap is needed. That state must select the host, and so must the present one if it has newer facts about the host's provider.
- * {@link HostRetention} decides whether the host stays. Confined to the copy's thread, except where noted.
+ * Finds the vanished hosts of one namespace that a selector would choose, whatever its values. Their descriptions
+ * cannot stay in the graph, where they would hide other providers from a query for the lowest fee. So each host keeps
+ * the state from before it vanished, unless the heap is needed. That state must select the host, and so must the
+ * present one if it has newer facts about the host's provider. {@link HostRetention} decides whether the host stays.
+ * Confined to the copy's thread, except where noted.
  */
 public final class VanishedProviders {
     /** The most states in which one search ranks the hosts, besides the newest. */
@@ -107,7 +108,7 @@ public final class VanishedProviders {
         entries.remove(id);
     }
 
-    /** Notes the present state, and forgets the hosts that have returned, once it has read that and so decides about them. */
+    /** Notes the present state, and forgets each host that has returned once that state includes its return. */
     void update(ProviderState latest, ProviderChanges changes) {
         present = Optional.of(latest);
         Map<InstanceId, Long> earlier = returnedNanos;
@@ -176,8 +177,8 @@ public final class VanishedProviders {
     }
 
     /**
-     * Returns the oldest state, which usually has the providers that vanished later too, the newest of those that add a provider, and the newest of
-     * all, in which a host may have begun to qualify.
+     * Returns the oldest state, which usually has the providers that vanished later too, the newest of those that add a
+     * provider, and the newest of all, in which a host may have begun to qualify.
      */
     private static List<ProviderState> statesOf(List<Entry> vanished, SparqlSelector selector) {
         List<ProviderState> states = new ArrayList<>();
@@ -212,7 +213,9 @@ public final class VanishedProviders {
         return Optional.empty();
     }
 
-    /** Runs one selector at most once on each graph, and only for the hosts that a ranking reaches. Used by one thread. */
+    /**
+     * Runs one selector at most once on each graph, and only for the hosts that a ranking reaches. Used by one thread.
+     */
     private final class Search {
         private final SparqlSelector selector;
         private final long askedNanos;
