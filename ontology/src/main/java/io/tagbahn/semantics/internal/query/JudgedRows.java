@@ -27,8 +27,9 @@ import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.expr.ExprVar;
 
 /**
- * Keeps a query from computing the rows of providers that a view does not judge, so that a view costs only as much as its providers. It
- * restricts a pattern only if no other provider's rows depend on that pattern, as they do under a {@code LIMIT}.
+ * Restricts a query to the providers that a view judges, which are those whose rows are taken from that view. A view
+ * then costs only as much as its providers. It restricts a pattern only if no other provider's rows depend on that
+ * pattern, as they do under a {@code LIMIT}.
  */
 final class JudgedRows {
 

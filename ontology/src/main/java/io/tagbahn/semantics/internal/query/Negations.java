@@ -51,11 +51,12 @@ import org.apache.jena.sparql.serializer.SerializationContext;
 import org.apache.jena.sparql.util.FmtUtils;
 
 /**
- * Makes the negations of a query match in case of {@link Doubt}, so that a value of the wrong kind never selects its provider. A negation
- * is {@code NOT EXISTS}, {@code MINUS}, or an {@code OPTIONAL} that must stay unbound. Immutable once constructed.
+ * Makes the negations of a query match in case of {@link Doubt}, so that a value of the wrong kind never selects its
+ * provider. A negation is {@code NOT EXISTS}, {@code MINUS}, or an {@code OPTIONAL} that must stay unbound. Immutable
+ * once constructed.
  *
- * <p>A pattern or an equality is usually looked up in an index, which cannot find a value of another kind. It is therefore rewritten only
- * for a graph that has such values.
+ * <p>A pattern or an equality is usually looked up in an index, which cannot find a value of another kind. It is
+ * therefore rewritten only for a graph that has such values.
  */
 final class Negations {
 

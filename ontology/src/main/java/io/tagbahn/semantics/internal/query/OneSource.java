@@ -36,9 +36,9 @@ import org.apache.jena.sparql.path.P_Seq;
 import org.apache.jena.sparql.path.Path;
 
 /**
- * The condition that the patterns about a rival and its parts {@linkplain ViewGraph#holdTogether hold together}. Without it, a query that
- * compares providers would join the fee of a rival's old version with the speed of its new one, or would see the judged provider's copy
- * of an offer in place of the rival's.
+ * The condition that the patterns about a rival and its parts {@linkplain ViewGraph#holdTogether hold together}.
+ * Without it, a query that compares providers would join the fee of a rival's old version with the speed of its new
+ * one, or would see the judged provider's copy of an offer in place of the rival's.
  *
  * <p>Its arguments are the three terms of each pattern. The first is the subject from which the others are reached.
  */

@@ -30,7 +30,10 @@ import org.apache.jena.sparql.expr.ExprTransformCopy;
 import org.apache.jena.sparql.expr.ExprVar;
 import org.apache.jena.sparql.expr.NodeValue;
 
-/** Lets a query that sees generated IRIs compare {@code ?provider} with an original IRI, by adding the provider's versions to that IRI. */
+/**
+ * Lets a query that sees generated IRIs compare {@code ?provider} with an original IRI, by adding the provider's
+ * versions to that IRI.
+ */
 final class OriginalNames extends ExprTransformCopy {
 
     private static final Expr VARIABLE = new ExprVar(PROVIDER);

@@ -36,9 +36,10 @@ import org.apache.jena.sparql.path.P_Path2;
 import org.apache.jena.sparql.path.Path;
 
 /**
- * Tells whose values the variables of one group of patterns hold. A variable belongs to the resource from which the patterns lead to it.
- * It is <em>exposed</em> if a match of the group excludes that resource, as within one negation about it. A rival that the negation itself
- * introduces is <em>foreign</em>, and its values must exclude nobody.
+ * Finds the resource to which each variable of one group of patterns belongs. That is the resource from which the
+ * patterns lead to the variable. A variable is <em>exposed</em> if a match of the group excludes that resource, as
+ * within one negation about it. A rival that the negation itself introduces is <em>foreign</em>, and its values must
+ * exclude nobody.
  */
 final class Ownership {
 

@@ -20,8 +20,8 @@ import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.engine.binding.Binding;
 
 /**
- * The variables that occur only as subjects or objects of patterns that every row matches. Giving one a value leaves exactly those
- * rows of the query that have this value, so {@link StoredRows} can be indexed by it. Immutable.
+ * The variables that occur only as subjects or objects of patterns that every row matches. Giving one a value leaves
+ * exactly those rows of the query that have this value, so {@link StoredRows} can be indexed by it. Immutable.
  */
 final class PatternParameters {
     /** How often each occurs. */

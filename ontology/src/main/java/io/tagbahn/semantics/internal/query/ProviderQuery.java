@@ -58,7 +58,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The compiled query of a selector, without the values of its variables. Immutable and thread-safe.
  *
- * <p>ARQ runs everything but the outer solution modifiers. The limit depends on the hosts, so {@link RowOrder} sorts all providers.
+ * <p>ARQ runs everything but the outer solution modifiers. The limit depends on the hosts, so {@link RowOrder} sorts
+ * all providers.
  */
 public final class ProviderQuery {
 
@@ -81,7 +82,7 @@ public final class ProviderQuery {
     private final RivalPatterns rivals;
     private final boolean mayCompare;
 
-    /** The last result of {@link #among} that was not this query, with its probes. */
+    /** Caches the last rewritten query that {@link #among} has returned, by the probes that it doubts. */
     private volatile Map.@Nullable Entry<Set<PatternKinds.Probe>, ProviderQuery> doubting;
 
     /** @throws InvalidArgument if the text is not a query that a selector can run */
@@ -174,7 +175,10 @@ public final class ProviderQuery {
         return Collections.unmodifiableSet(negations.iris);
     }
 
-    /** Returns the form of this query that has to run, with a budget, on a graph whose values have these kinds. */
+    /**
+     * Returns the query to run on a graph whose values have these kinds, and prepares the budget for it. It differs
+     * from this query only if a negation may meet a value of the wrong kind.
+     */
     public ProviderQuery among(PatternKinds kinds, Binding values, Budget budget) {
         budget.run = new Doubt.Run(kinds, values, budget.mismatches, new HashMap<>());
         Set<PatternKinds.Probe> doubted = new HashSet<>(negations.probes);
@@ -206,7 +210,7 @@ public final class ProviderQuery {
     }
 
     /**
-     * @param indexed the variables that stand in for bound ones, which a row does not have
+     * @param indexed the variables that index the stored rows, whose values a row need not keep
      * @param keep receives the values that the graph may not hold already
      */
     private List<@Nullable Node> columnsOf(Binding row, List<Var> indexed, UnaryOperator<Node> keep) {
@@ -320,7 +324,10 @@ public final class ProviderQuery {
         return Optional.empty();
     }
 
-    /** Returns a variable that occurs once, is not selected and is not among the bound ones, so that it would match anything. */
+    /**
+     * Returns a variable that occurs once, is not selected and is not among the bound ones, so that it would match
+     * anything.
+     */
     public Optional<String> unboundSingleton(Set<String> bound) {
         for (String variable : singletons) {
             if (!bound.contains(variable)) {
@@ -341,8 +348,8 @@ public final class ProviderQuery {
     }
 
     /**
-     * Returns the distinct values of {@code ?provider} in the query's order, each with its first row. Providers that tie have the same
-     * rank, and are sorted by IRI, so that all callers agree.
+     * Returns the distinct values of {@code ?provider} in the query's order, each with its first row. Providers that
+     * tie have the same rank, and are sorted by IRI, so that all callers agree.
      *
      * @param warnings receives the reasons why the answer may not be what the query's author meant
      */
@@ -368,12 +375,18 @@ public final class ProviderQuery {
         return ranks;
     }
 
-    /** Returns the variables that only the {@link RowSteps} read. The result of {@link #store} serves all of their values. */
+    /**
+     * Returns the variables that only the {@link RowSteps} read. The result of {@link #store} serves all of their
+     * values.
+     */
     public Set<String> stepParameters() {
         return steps.parameters;
     }
 
-    /** Returns the bound variables of patterns by which {@link #store} can index its result, which then serves all of their values. */
+    /**
+     * Returns the bound variables of patterns by which {@link #store} can index its result, which then serves all of
+     * their values.
+     */
     public List<String> indexableParameters(Binding values) {
         return patternParameters.among(values);
     }

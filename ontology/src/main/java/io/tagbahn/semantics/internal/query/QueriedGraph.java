@@ -42,8 +42,8 @@ import org.apache.jena.sparql.expr.ExprTransformer;
 import org.apache.jena.sparql.util.Context;
 
 /**
- * Runs the algebra of a selector in each of the {@link Views} of a graph, and keeps from each the rows of the providers that it judges.
- * Immutable and thread-safe.
+ * Runs the algebra of a selector in each of the {@link Views} of a graph, and keeps from each the rows of the providers
+ * that it judges. Immutable and thread-safe.
  */
 public final class QueriedGraph {
 
@@ -55,7 +55,7 @@ public final class QueriedGraph {
 
     /**
      * @param renamesTerms whether {@link Views#termFor} may change a term of the query
-     * @param isDrained tests for the triples that the query compares, and of which no host can take calls
+     * @param isDrained tests whether a triple by which the query compares providers comes only from drained hosts
      */
     public QueriedGraph(
             Graph graph, TripleCounts counts, Views views, boolean renamesTerms, Predicate<Triple> isDrained) {
@@ -125,7 +125,10 @@ public final class QueriedGraph {
         }
     }
 
-    /** Replaces each subquery that aggregates all providers with its result in the common view, so that it runs once and not in each view. */
+    /**
+     * Replaces each subquery that aggregates all providers with its result in the common view, so that it runs once and
+     * not in each view.
+     */
     private Op withTotals(Op operation, Binding values, ViewGraph common, Budget budget) {
         TransformCopy totals = new TransformCopy() {
             @Override
@@ -144,7 +147,10 @@ public final class QueriedGraph {
         return Transformer.transform(totals, operation);
     }
 
-    /** A group for each value, or a pattern that names a provider or a part, could give a provider the values of its other versions. */
+    /**
+     * Returns whether a subquery aggregates all providers. If it has several groups, or names a provider or a part, the
+     * common view could give a provider the values of its other versions.
+     */
     private boolean isTotal(Op rows, Binding values) {
         if (rows instanceof OpExtend || rows instanceof OpFilter) {
             return isTotal(((Op1) rows).getSubOp(), values);

@@ -51,7 +51,10 @@ import org.apache.jena.sparql.path.P_ZeroOrOne;
 import org.apache.jena.sparql.path.Path;
 import org.apache.jena.vocabulary.RDF;
 
-/** The variables and IRIs of a selector's query, including those in subqueries and in {@code EXISTS}. Immutable once constructed. */
+/**
+ * The variables and IRIs of a selector's query, including those in subqueries and in {@code EXISTS}. Immutable once
+ * constructed.
+ */
 final class QueryTerms extends OpVisitorBase {
 
     /** The variables of triple patterns. */
@@ -135,8 +138,8 @@ final class QueryTerms extends OpVisitorBase {
     }
 
     /**
-     * Returns the variables that occur only as one subject or object, and are not selected. A name that starts with "any" or an
-     * underscore says that this is intended.
+     * Returns the variables that occur only as one subject or object, and are not selected. A name that starts with
+     * "any" or an underscore says that this is intended.
      */
     List<String> singletons() {
         return occurrences.keySet().stream()
@@ -146,7 +149,10 @@ final class QueryTerms extends OpVisitorBase {
                 .toList();
     }
 
-    /** Returns whether a variable is a subject or object this often, and is neither a predicate nor part of an expression. */
+    /**
+     * Returns whether a variable is a subject or object this often, and is neither a predicate nor part of an
+     * expression.
+     */
     boolean occursOnly(String name, int times) {
         return occurrences.getOrDefault(name, 0) == times
                 && !read.contains(name)

@@ -62,8 +62,8 @@ import org.apache.jena.sparql.path.Path;
 import org.apache.jena.vocabulary.RDF;
 
 /**
- * The triple patterns about {@code ?provider} that every row of a query must match, whatever its values. The providers that match
- * them are a superset of those that the query can select. Immutable once constructed.
+ * The triple patterns about {@code ?provider} that every row of a query must match, whatever its values. The providers
+ * that match them are a superset of those that the query can select. Immutable once constructed.
  */
 public final class RequiredPatterns {
 
@@ -92,7 +92,7 @@ public final class RequiredPatterns {
     /** Whether a row may also need statements that the patterns do not show. */
     private boolean isPartial;
 
-    /** The last steps of the query, which order its rows and compute their columns, but drop none. */
+    /** The last operations of the query, which order its rows and compute their columns, but drop none. */
     private final Set<Op> finalSteps = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private int generated;
@@ -152,7 +152,9 @@ public final class RequiredPatterns {
         return ReportedPatterns.ofAtMost(spelled, !isPartial && ruleTerms.isEmpty());
     }
 
-    /** Returns a query for the required patterns of another, with the IRIs among its values, unless it requires nothing. */
+    /**
+     * Returns a query for the required patterns of another, with the IRIs among its values, unless it requires nothing.
+     */
     public static Optional<String> queryOf(String query, Map<String, Term> values) {
         BindingBuilder iris = Binding.builder();
         values.forEach((variable, value) -> {
@@ -342,7 +344,9 @@ public final class RequiredPatterns {
                 .mapWith(Node::getURI);
     }
 
-    /** Finding the cycles of a hierarchy would take a search for each term, so any term with an edge passes that test. */
+    /**
+     * Finding the cycles of a hierarchy would take a search for each term, so any term with an edge passes that test.
+     */
     private Predicate<Node> testOf(Triple pattern, Graph graph) {
         boolean isLoop = pattern.getSubject().equals(pattern.getObject());
         return isLoop && !TransitiveGraph.isTransitive(graph, pattern.getPredicate())

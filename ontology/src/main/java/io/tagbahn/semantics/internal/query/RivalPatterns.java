@@ -30,11 +30,12 @@ import org.apache.jena.sparql.expr.ExprVar;
 import org.apache.jena.vocabulary.RDF;
 
 /**
- * Tells the patterns about {@code ?provider} from those about its rivals. The latter are not connected to {@code ?provider}, or are in a
- * subquery that has a {@code LIMIT} or does not select {@code ?provider}. Immutable once constructed.
+ * Separates the patterns about {@code ?provider} from those about its rivals, the other providers with which the query
+ * compares it. Patterns about rivals are not connected to {@code ?provider}, or are in a subquery that has a
+ * {@code LIMIT} or does not select {@code ?provider}. Immutable once constructed.
  *
- * <p>A third party may use the same properties as providers, and its bans or rates must outlast its hosts. So patterns are not about
- * rivals if they start at a named resource, or require a class that no provider has.
+ * <p>A third party may use the same properties as providers, and its bans or rates must outlast its hosts. So patterns
+ * are not about rivals if they start at a named resource, or require a class that no provider has.
  */
 final class RivalPatterns {
 
@@ -102,7 +103,10 @@ final class RivalPatterns {
         return OpTable.unit();
     }
 
-    /** Returns some terms, the variables to which patterns lead from them, and those from which a pattern leads to {@code ?provider}. */
+    /**
+     * Returns some terms, the variables to which patterns lead from them, and those from which a pattern leads to
+     * {@code ?provider}.
+     */
     static Set<Node> connected(Set<Node> terms, List<Triple> patterns) {
         Set<Node> connected = new HashSet<>(terms);
         int known;
@@ -126,8 +130,8 @@ final class RivalPatterns {
     }
 
     /**
-     * Returns the properties and classes by which the query compares providers, as patterns without variables. A fixed value, as in
-     * {@code :suspended true}, is a condition rather than a comparison.
+     * Returns the properties and classes by which the query compares providers, as patterns without variables. A fixed
+     * value, as in {@code :suspended true}, is a condition rather than a comparison.
      *
      * @param overlap tests whether some resource has both of two classes
      */

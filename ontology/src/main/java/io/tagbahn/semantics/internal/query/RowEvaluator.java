@@ -125,7 +125,9 @@ final class RowEvaluator {
         return new Group(RowOrder.withValues(stored.key(), keyPositions, results), rows);
     }
 
-    /** Reads a value of the present row. It is no variable, because {@code COALESCE} would look for that in a binding. */
+    /**
+     * Reads a value of the present row. It is no variable, because {@code COALESCE} would look for that in a binding.
+     */
     private final class Slot extends ExprFunction0 {
         private final boolean isOperand;
         private final int position;

@@ -9,7 +9,10 @@ import java.util.Map;
 import org.apache.jena.graph.Node;
 import org.apache.jena.sparql.expr.NodeValue;
 
-/** Counts the memory of {@link StoredRows} while their query runs, and ends the query at a limit. Confined to the query's thread. */
+/**
+ * Counts the memory of {@link StoredRows} while their query runs, and ends the query at a limit. Confined to the
+ * query's thread.
+ */
 final class RowMemory {
 
     private static final long ROW_BYTES = 200;

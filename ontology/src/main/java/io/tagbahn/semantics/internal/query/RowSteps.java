@@ -54,7 +54,9 @@ final class RowSteps {
     /** @param target the position in {@link #computed} of the variable that it sets, or -1 for a condition */
     record Step(Expr expression, int target) {}
 
-    /** A part of a step that depends on no parameter. If it is a variable, it keeps its name for {@link OriginalNames}. */
+    /**
+     * A part of a step that depends on no parameter. If it is a variable, it keeps its name for {@link OriginalNames}.
+     */
     static final class Operand extends ExprVar {
         final int position;
 

@@ -105,7 +105,10 @@ final class Substitutions {
         };
     }
 
-    /** @param names renames the predicates of negated sets, which alone are compared. The graph finds a link by all of its spellings. */
+    /**
+     * @param names renames the predicates of negated sets, which alone are compared. The graph finds a link by all of
+     *     its spellings.
+     */
     static Path replaceLinks(Path path, Function<P_Link, Path> links, UnaryOperator<Node> names) {
         return switch (path) {
             case P_NegPropSet negated -> {

@@ -46,14 +46,17 @@ import org.apache.jena.sparql.engine.binding.BindingBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ontologies, the facts and all conclusions of one run of a reasoner, for selectors to query. Immutable and thread-safe.
+ * The ontologies, the facts and all conclusions of one run of a reasoner, for selectors to query. Immutable and
+ * thread-safe.
  *
- * <p>The conclusions are materialized, because an inference graph changes when it is read, and so serves only one query at a time.
- * The closure of the stated hierarchy is not: a {@link TransitiveGraph} supplies it.
+ * <p>The conclusions are materialized, because an inference graph changes when it is read, and so serves only one query
+ * at a time. The closure of the stated hierarchy is not: a {@link TransitiveGraph} supplies it.
  */
 public final class FactGraph {
 
-    /** The stack that {@link #select} needs. ARQ follows a path by recursion, and a description may be one long chain. */
+    /**
+     * The stack that {@link #select} needs. ARQ follows a path by recursion, and a description may be one long chain.
+     */
     public static final long STACK_BYTES = 32 << 20;
 
     /** The field of the error of {@link #checkNegations}. */
@@ -62,7 +65,7 @@ public final class FactGraph {
     /**
      * What a run of the reasoner has produced.
      *
-     * @param descriptions the generated IRIs of those that it has read
+     * @param descriptions the generated IRIs of the descriptions that it has read
      */
     public record Contents(
             Graph graph, PersistentMap<String, String> descriptions, Versions versions, OwnStatements own) {}
@@ -84,7 +87,7 @@ public final class FactGraph {
     /** The last result of {@link #with}. An index finds the same disputes in one lookup after another. */
     private volatile @Nullable FactGraph disputed;
 
-    /** @param facts the memory that the reasoner holds, in the facts of a {@code ReasoningBudget} */
+    /** @param facts the memory that the reasoner holds, as a number of facts */
     public FactGraph(Contents contents, TermClosure closure, Premises premises, long facts) {
         this(
                 contents,
@@ -112,7 +115,7 @@ public final class FactGraph {
         this.disputes = disputes;
     }
 
-    /** Returns the same graph, in which the statements count as their hosts decide. */
+    /** Returns the same graph with views that keep the conflicting statements of different hosts apart. */
     public FactGraph with(Disputes found) {
         FactGraph next = disputed;
         if (next == null || !next.disputes.equals(found)) {
@@ -162,7 +165,10 @@ public final class FactGraph {
         return known;
     }
 
-    /** Returns the statements whose hosts decide what a selector may count for each host. Usually there are none. */
+    /**
+     * Returns the statements that count for a selector only depending on which hosts state them. Usually there are
+     * none.
+     */
     public DisputableFacts disputable(SparqlSelector selector) {
         return finder().disputable(selector);
     }
@@ -171,7 +177,8 @@ public final class FactGraph {
      * Finds the hosts that disagree.
      *
      * @param hostsByStatement for those of the {@link #disputable} statements whose hosts are known
-     * @param drained those sources of {@linkplain DisputableFacts#compared compared} triples of which no host can take calls
+     * @param drained those sources of {@linkplain DisputableFacts#compared compared} triples of which no host can take
+     *     calls
      */
     public Disputes findDisputes(
             Map<String, Set<InstanceId>> hostsByStatement,
@@ -181,12 +188,14 @@ public final class FactGraph {
         return finder().find(hostsByStatement, hostsByProvider, services, drained);
     }
 
-    /** Returns whether this graph knows something about a provider that a former one did not. See {@link ProviderNews}. */
+    /**
+     * Returns whether this graph knows something about a provider that a former one did not. See {@link ProviderNews}.
+     */
     public boolean hasNewsAbout(String provider, FactGraph former) {
         return !graph.equals(former.graph) && new ProviderNews(former, this, provider).exist();
     }
 
-    /** Takes over the checks that would scan all descriptions, from a version that differs only in some of them. */
+    /** Reuses the index of terms of an earlier graph, which would otherwise take a scan of all descriptions. */
     public void inheritChecks(FactGraph earlier, List<Triple> added) {
         checks.inherit(earlier.checks, added);
     }
@@ -230,7 +239,7 @@ public final class FactGraph {
     }
 
     /**
-     * Like {@link #select(SparqlSelector, Budget)}, but only filters the query's rows if they are stored.
+     * Like {@link #select(SparqlSelector, Budget)}, but reads the query's stored rows if there are any.
      *
      * @param factTerms the IRIs in the facts, so that the diagnostics also know those that the reasoner has not read
      * @param storeLater called if the query has run often enough to be worth a call of {@link #store}
@@ -288,7 +297,8 @@ public final class FactGraph {
     }
 
     /**
-     * Returns the result of {@link #select}, or empty if that takes more than filtering stored rows. Any thread may call it.
+     * Returns the result of {@link #select}, or empty if that takes more than filtering stored rows. Any thread may
+     * call it.
      *
      * @throws InvalidArgument if the filter exceeds the budget
      */
@@ -312,11 +322,12 @@ public final class FactGraph {
     }
 
     /**
-     * Stores the rows of a query for all values of its compared and indexed parameters, if {@link #select} has asked for that. It
-     * needs the stack of {@link #select}.
+     * Stores the rows of a query that are the same for all values of its parameters, if {@link #select} has asked for
+     * that. It needs the stack of {@link #select}.
      *
      * @param reasonerBytesMax the memory that the reasoner may use, toward which the rows count
-     * @throws InvalidArgument if the query exceeds a limit without those values, in which case it goes on running for each value
+     * @throws InvalidArgument if the query exceeds a limit without those values, in which case it goes on running for
+     *     each value
      */
     public void store(SparqlSelector selector, Budget budget, long reasonerBytesMax) {
         Binding values = valuesOf(selector);
@@ -361,7 +372,7 @@ public final class FactGraph {
         });
     }
 
-    /** Returns whether the checks of a selector's terms find nothing in the values that vary within an entry. */
+    /** Returns whether the values that vary within an entry cause no diagnostics about terms. */
     private boolean hasOnlyPlainValues(SparqlSelector selector, RowStore.Entry entry, Set<String> factTerms) {
         for (Collection<String> varying : List.of(selector.query().stepParameters(), entry.indexed)) {
             for (String variable : varying) {
@@ -406,7 +417,9 @@ public final class FactGraph {
                 Collections.unmodifiableMap(groups));
     }
 
-    /** Returns the providers that some values of a selector could select, or empty if there are more than the maximum. */
+    /**
+     * Returns the providers that some values of a selector could select, or empty if there are more than the maximum.
+     */
     public Optional<Set<String>> candidates(SparqlSelector selector, Iterator<String> described, int max) {
         Views names = views(selector.query().asksAboutVersions()).views();
         Graph common = new ViewGraph(graph, names, selector.query().linksToProviders(), _ -> false, () -> {});

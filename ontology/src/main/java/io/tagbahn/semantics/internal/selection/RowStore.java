@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the {@link StoredRows} of the queries over one graph, and decides when a query is worth storing. Thread-safe.
  *
- * <p>A query may cost far more without its values, and the graph may be replaced at any time. An attempt to store a query may
- * therefore take only as many steps as its runs have taken so far, and each attempt waits for four times as many runs as the last.
+ * <p>A query may cost far more without its values, and the graph may be replaced at any time. An attempt to store a
+ * query may therefore do only as much work as its runs have done so far, and each attempt waits for four times as many
+ * runs as the last.
  */
 final class RowStore {
 
@@ -28,19 +29,19 @@ final class RowStore {
 
     private static final int RUNS_FACTOR = 4;
 
-    /** Starting a query costs as much as filtering this many rows. Each of its steps costs more than one row. */
+    /** Starting a query costs as much as filtering this many rows. Each unit of its work costs more than one row. */
     private static final long ROWS_PER_START = 2_000;
 
     /** The rows take at most this part of the memory that a reasoner may use. */
     private static final int MEMORY_DIVISOR = 8;
 
-    /** A query, with the values on which its stored rows depend, and the variables by which they are indexed. */
+    /** A query, the values on which its stored rows depend, the variables that index them, and their kind of view. */
     private record Key(String text, Map<String, Term> fixed, List<String> indexed, boolean ofVersions) {}
 
     /** The limits of one attempt to store a query. */
     record Allowance(long steps, long rows, long bytes) {}
 
-    /** What is known of one query. */
+    /** The stored rows of one query, and the counts that decide when to store them. */
     static final class Entry {
         final List<String> indexed;
 
@@ -49,14 +50,14 @@ final class RowStore {
         private long steps;
         private long runsOfNextAttempt = RUNS_FACTOR;
 
-        // These are values of RowStore.uses.
+        // These are logical times, taken from RowStore.uses.
         private long lastUse;
         private long lastAttempt;
 
-        /** Each graph has its own limit, and a process may have many graphs, so the collector may take the rows back. */
+        /** The limit is for one graph, and a process may have many, so the garbage collector may free the rows. */
         private volatile SoftReference<@Nullable StoredRows> rows = new SoftReference<>(null);
 
-        /** The checks of the query's terms, if its varying values added none. */
+        /** The diagnostics about the query's terms, if its values have caused none. */
         volatile TermChecks.@Nullable Findings findings;
 
         private Entry(List<String> indexed, long use) {
@@ -81,15 +82,16 @@ final class RowStore {
 
     private long uses;
 
-    /** @param facts the memory that the reasoner holds, in the facts of a {@code ReasoningBudget} */
+    /** @param facts the memory that the reasoner holds, as a number of facts */
     RowStore(long facts, ReasoningLimits limits) {
         this.graphBytes = facts * MemoryBudget.FACT_BYTES;
         this.limitBytes = limits.size() * MemoryBudget.FACT_BYTES;
     }
 
     /**
-     * Notes a use of a selector, and returns the entries that can serve it. The first is indexed by the values of patterns. Until that
-     * has rows, which may never fit, the second serves only the selector's own values. Only the last entry can have rows.
+     * Notes a use of a selector, and returns the entries that can serve it. The first entry serves all values in the
+     * query's patterns. Its rows may never fit, so until it has some, a second entry serves only the values that this
+     * selector has in its patterns. Only the last entry of the list can have rows.
      */
     List<Entry> use(SparqlSelector selector, List<String> indexable, boolean ofVersions) {
         List<Entry> usable = new ArrayList<>(2);
@@ -138,7 +140,10 @@ final class RowStore {
         return due;
     }
 
-    /** Begins an attempt. Its rows may displace only those that nobody has used since its last one, so that busy queries do not take turns. */
+    /**
+     * Begins an attempt to store a query. It may evict only rows that have been idle since its previous attempt, so
+     * that busy queries do not keep evicting each other.
+     */
     synchronized Allowance allow(Entry entry, long reasonerBytesMax) {
         long usedBytes = entries.values().stream()
                 .filter(other -> other.lastUse > entry.lastAttempt)

@@ -68,7 +68,7 @@ final class TermChecks {
     private final Synonyms synonyms;
     private final PatternKinds patternKinds;
 
-    /** Empty for RDFS, which follows equivalences and both schemes of schema.org. */
+    /** Empty for RDFS, which already follows equivalences and both schemes of schema.org. */
     private final Optional<IgnoredEquivalences> equivalences;
 
     /** This check scans all instances of a class, so its results are kept for the terms that the graph has. */
@@ -120,7 +120,8 @@ final class TermChecks {
                                     Diagnostic.about(
                                             term,
                                             "does not match the facts that use <" + other
-                                                    + ">; use one scheme for schema.org everywhere (its JSON-LD context gives http), or ask for both terms")));
+                                                    + ">; use one scheme for schema.org everywhere"
+ + " (its JSON-LD context gives http), or ask for both terms")));
             if (isUnknown(term, isInFacts)) {
                 String advice = nearest(term, factTerms, isInFacts)
                         .map(meant -> "; did you mean " + meant + "?")
@@ -145,11 +146,13 @@ final class TermChecks {
             diagnostics.add(
                     Diagnostic.doubtful(
                             "UUID",
-                            "a UUID is not made for each call, but only when the facts change; to spread calls, remove LIMIT or ask for ties"));
+                            "a UUID is not made for each call, but only when the facts change;"
+ + " to spread calls, remove LIMIT or ask for ties"));
         }
         if (!knowsHosts) {
             diagnostics.add(Diagnostic.hint("the query reads more than " + DisputeFinder.STATEMENTS_MAX
-                    + " statements whose hosts decide whether they count, so it may select a wrong version or compare with a drained provider;"
+                    + " statements whose hosts decide whether they count,"
+ + " so it may select a wrong version or compare with a drained provider;"
                     + " register descriptions instead of plain tags, and compare providers with ORDER BY"));
         }
         return new Findings(diagnostics, unknownTerms, inFacts);
@@ -161,7 +164,10 @@ final class TermChecks {
                 .noneMatch(isInFacts.or(this::knows));
     }
 
-    /** Terms such as {@code tier1} and {@code tier2}, {@code zone-a} and {@code zone-b}, or {@code east} and {@code west} are no misspellings. */
+    /**
+     * Terms such as {@code tier1} and {@code tier2}, {@code zone-a} and {@code zone-b}, or {@code east} and
+     * {@code west} are no misspellings.
+     */
     private static boolean areSiblings(String one, String other) {
         String first = one.substring(Vocabulary.namespaceLength(one));
         String second = other.substring(Vocabulary.namespaceLength(other));
@@ -192,12 +198,14 @@ final class TermChecks {
         return patternKinds;
     }
 
-    /** Unlike the {@link Findings}, these warnings depend on every bound value. */
+    /** Warns of values of the wrong kind. Unlike the {@link Findings}, this depends on every bound value. */
     void ofKinds(SparqlSelector selector, Binding values, Views names, Consumer<Diagnostic> warnings) {
         patternKinds.check(selector.query().patterns(), selector.query()::format, values, names::termFor, warnings);
     }
 
-    /** Returns true only if the value of a variable makes no difference to the result of {@link #of}. It reads no graph. */
+    /**
+     * Returns true only if the value of a variable makes no difference to the result of {@link #of}. It reads no graph.
+     */
     boolean addsNothing(SparqlSelector selector, String variable, Set<String> factTerms) {
         return !(selector.boundTerms().get(variable) instanceof Iri iri)
                 || (equivalences.isEmpty()
@@ -215,7 +223,7 @@ final class TermChecks {
                 .findFirst();
     }
 
-    /** A term that an ontology merely defines does not count. */
+    /** Returns whether a statement uses a term that no ontology defines. */
     private boolean isUsed(String iri) {
         Node term = Vocabulary.node(iri);
         return !closure.defines(iri) && (graph.contains(Node.ANY, term, Node.ANY) || isObject(term));

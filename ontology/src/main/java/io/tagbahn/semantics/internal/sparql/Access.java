@@ -33,8 +33,8 @@ import org.apache.jena.util.iterator.ExtendedIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A way to run a part of a query that ARQ's algebra lacks. It is the label of that part, and {@link BoundedExecutor} runs it.
- * It keeps no results, so a plan can run many times.
+ * A physical operator that ARQ lacks. It is attached to a part of the plan as its label, and {@link BoundedExecutor}
+ * runs it. It keeps no results, so a plan can run many times.
  */
 sealed interface Access permits Access.JoinedPatterns, Access.JoinedPath, Access.Subquery, Lookup {
 
@@ -50,7 +50,10 @@ sealed interface Access permits Access.JoinedPatterns, Access.JoinedPath, Access
         };
     }
 
-    /** Matches a path. Unlike in ARQ, a path of length zero leads from a given term to itself even if the graph lacks that term. */
+    /**
+     * Matches a path. Unlike in ARQ, a path of length zero leads from a given term to itself even if the graph lacks
+     * that term.
+     */
     static QueryIterator follow(TriplePath path, Binding row, ExecutionContext execution) {
         Node start = Var.lookup(row, path.getSubject());
         Node end = Var.lookup(row, path.getObject());

@@ -90,7 +90,10 @@ final class BoundedExecutor extends OpExecutor {
         return new Rows(rows, budget, own, groupedByParent);
     }
 
-    /** Sorts with a tree, because ARQ's merge sort throws if the values have no total order, such as dates of several types. */
+    /**
+     * Sorts with a tree, because ARQ's merge sort throws if the values have no total order, such as dates of several
+     * types.
+     */
     @Override
     protected QueryIterator execute(OpOrder order, QueryIterator input) {
         if (budget.isForSelector()) {
@@ -121,7 +124,10 @@ final class BoundedExecutor extends OpExecutor {
                 : super.execute(label, input);
     }
 
-    /** ARQ would also substitute each row into a copy of the right side, which is slower and changes what some operations mean. */
+    /**
+     * ARQ would also substitute each row into a copy of the right side, which is slower and changes what some
+     * operations mean.
+     */
     @Override
     protected QueryIterator execute(OpConditional optional, QueryIterator input) {
         return Access.forEach(exec(optional.getLeft(), input), execCxt, row -> {

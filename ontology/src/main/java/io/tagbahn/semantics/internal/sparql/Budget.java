@@ -41,10 +41,10 @@ public final class Budget {
     private final Supplier<RegistryException> timeout;
     private final long endNanos;
 
-    /** What the query's comparisons have met. It is here because every part of a run has the budget. */
+    /** The comparisons that have failed. They are here because every part of a run has the budget. */
     public final Mismatches mismatches = new Mismatches();
 
-    /** Present for a selector. */
+    /** What the negations of a selector need. It is null for a node's own queries. */
     public Doubt.@Nullable Run run;
 
     private boolean isolatesRows;
@@ -81,8 +81,8 @@ public final class Budget {
     }
 
     /**
-     * Like {@link #enforce}, but a value that is too costly is only an error of its row. Selectors need that, because the value
-     * may come from any provider.
+     * Like {@link #enforce}, but a value that is too costly is only an error of its row. Selectors need that, because
+     * the value may come from any provider.
      */
     public <T> T enforceIsolatingRows(Supplier<T> query) {
         isolatesRows = true;
@@ -113,7 +113,10 @@ public final class Budget {
         return context;
     }
 
-    /** Returns whether the query is a selector's, whose values follow the {@link ValueOrder}. A node's own queries are standard SPARQL. */
+    /**
+     * Returns whether the query is a selector's, whose values follow the {@link ValueOrder}. A node's own queries are
+     * standard SPARQL.
+     */
     boolean isForSelector() {
         return isolatesRows;
     }
@@ -169,7 +172,8 @@ public final class Budget {
                     new InvalidArgument(
                             "query",
                             "needs more than " + rowsMax
-                                    + " rows in memory to sort, group, join or deduplicate; narrow the input of these operations"));
+                                    + " rows in memory to sort, group, join or deduplicate;"
+ + " narrow the input of these operations"));
         }
     }
 

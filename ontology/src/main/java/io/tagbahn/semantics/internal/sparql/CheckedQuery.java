@@ -29,7 +29,9 @@ import org.apache.jena.sparql.expr.ExprVisitorBase;
 import org.apache.jena.sparql.expr.aggregate.AggCustom;
 import org.apache.jena.vocabulary.XSD;
 
-/** Parses a query and rejects features that could reach outside its dataset, such as SERVICE and extension functions. */
+/**
+ * Parses a query and rejects features that could reach outside its dataset, such as SERVICE and extension functions.
+ */
 public final class CheckedQuery {
 
     /** The casts of SPARQL 1.1, section 17.5, and casts to types derived from those. */

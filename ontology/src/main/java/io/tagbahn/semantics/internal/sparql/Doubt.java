@@ -22,19 +22,20 @@ import org.apache.jena.sparql.function.FunctionEnv;
 import org.apache.jena.sparql.util.Symbol;
 
 /**
- * A test within a negation, which lets the negation match if a provider's value leaves the result in doubt. Its arguments are the test
- * and the operands that its {@link Site} describes.
+ * A test within a negation. If a provider's value is of the wrong kind, so that the result is in doubt, the test lets
+ * the negation match, which excludes the provider. Its arguments are the test and the operands that its {@link Site}
+ * describes.
  */
 public final class Doubt extends ExprFunctionN {
 
     /** The key of the {@link Run} in a query's context. */
     static final Symbol RUN = Symbol.create("urn:tagbahn:run");
 
-    /** What a test needs to know of the run of a selector. */
+    /** The state of one run of a selector that its tests share. */
     public record Run(PatternKinds kinds, Binding values, Mismatches mismatches, Map<Triple, Owners> owners) {}
 
     /**
-     * To whom some facts belong.
+     * The resources to which some triples belong.
      *
      * @param sole their subjects, and each resource that is the only one to refer to one of these
      * @param areShared whether several resources refer to one of these
@@ -42,7 +43,8 @@ public final class Doubt extends ExprFunctionN {
     record Owners(Set<Node> sole, boolean areShared) {}
 
     /**
-     * Describes a test. Its operands are the provider's own values, then those of rivals, and then those that the query gives.
+     * Describes a test. Its operands are the provider's own values, then those of rivals, and then those that the query
+     * gives.
      *
      * @param text the test as the query has it
      * @param excludes the result that lets the negation match
@@ -108,8 +110,8 @@ public final class Doubt extends ExprFunctionN {
     }
 
     /**
-     * Returns whether a value is no part of the row's provider, but of a resource to which several others refer, such as a currency. Any
-     * host can describe such a resource, and its mistake must not exclude them all.
+     * Returns whether a value is no part of the row's provider, but of a resource to which several others refer, such
+     * as a currency. Any host can describe such a resource, and its mistake must not exclude them all.
      */
     private boolean isShared(NodeValue value, int position, Binding row, FunctionEnv environment) {
         Graph graph = environment.getActiveGraph();

@@ -52,8 +52,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Plans a query in one pass, and keeps the rows that ARQ gives without an optimizer. Confined to the query's thread.
  *
- * <p>ARQ's own rewrites substitute values into subqueries, {@code BIND} and nested filters, and treat a variable as bound that may
- * not be. This class has only the following ones, each where the {@link Scopes} prove it exact:
+ * <p>ARQ's own rewrites substitute values into subqueries, {@code BIND} and nested filters, and treat a variable as
+ * bound that may not be. This class has only the following ones, each where the {@link Scopes} prove it exact:
  *
  * <ul>
  *   <li>The right side of a join or {@code OPTIONAL} runs on the rows of the left side.
@@ -184,7 +184,9 @@ final class ExactOptimizer implements Rewrite {
                 : null;
     }
 
-    /** Plans a subquery that has no modifier but {@code DISTINCT} to run for each row, if both always bind a variable. */
+    /**
+     * Plans a subquery that has no modifier but {@code DISTINCT} to run for each row, if both always bind a variable.
+     */
     private Optional<Op> planSubquery(Op subquery, InputRows input, List<Condition> conditions) {
         Op selected = subquery instanceof OpDistinct distinct ? distinct.getSubOp() : subquery;
         Variables shared = scopes.of(selected).certain().among(input.certain());

@@ -20,7 +20,9 @@ public final class Expressions {
 
     private Expressions() {}
 
-    /** Returns an expression and all of its arguments, at any depth. It does not enter the pattern of {@code EXISTS}. */
+    /**
+     * Returns an expression and all of its arguments, at any depth. It does not enter the pattern of {@code EXISTS}.
+     */
     public static Stream<Expr> partsOf(Expr expression) {
         List<Expr> parts = new ArrayList<>(List.of(expression));
         for (int i = 0; i < parts.size(); i++) {

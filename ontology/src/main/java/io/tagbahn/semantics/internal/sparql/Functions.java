@@ -29,8 +29,8 @@ import org.apache.jena.vocabulary.XSD;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The functions that a selector may call by IRI: the XSD casts, and ARQ's pure functions on strings and numbers. No class is loaded by
- * a name in the query.
+ * The functions that a selector may call by IRI: the XSD casts, and ARQ's pure functions on strings and numbers. No
+ * class is loaded by a name in the query.
  */
 public final class Functions extends FunctionRegistry {
 

@@ -11,7 +11,10 @@ import org.apache.jena.sparql.algebra.op.OpProject;
 import org.apache.jena.sparql.algebra.op.OpUnion;
 import org.apache.jena.sparql.core.Var;
 
-/** Tells a sort key whose expression has failed from one that a row lacks, as after {@code OPTIONAL}. Only the first gets a warning. */
+/**
+ * Distinguishes a sort key whose expression has failed from one that a row lacks, as after {@code OPTIONAL}. Only the
+ * first gets a warning.
+ */
 final class KeyAssignments {
 
     private KeyAssignments() {}

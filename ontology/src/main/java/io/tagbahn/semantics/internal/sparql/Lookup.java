@@ -30,15 +30,18 @@ import org.apache.jena.util.iterator.ExtendedIterator;
 import org.apache.jena.util.iterator.WrappedIterator;
 
 /**
- * Matches a pattern through the graph's index, if a condition requires one of its variables to equal one of some keys. It finds
- * at least the triples that meet the condition, and binds the variable to their own terms.
+ * Matches a pattern through the graph's index, if a condition requires one of its variables to equal one of some keys.
+ * It finds at least the triples that meet the condition, and binds the variable to their own terms.
  *
  * @param keys constants, or variables of the input
  * @param isForSelector whether a string also equals the number that it spells
  */
 record Lookup(Triple pattern, Var variable, List<Expr> keys, boolean isForSelector) implements Access {
 
-    /** Returns what a condition compares a variable with, or nothing unless each of those is an IRI, a string or a known variable. */
+    /**
+     * Returns what a condition compares a variable with, or nothing unless each of those is an IRI, a string or a known
+     * variable.
+     */
     static List<Expr> keysOf(List<ExprFunction2> equalities, Var variable, Predicate<Var> isKnown) {
         List<Expr> keys = new ArrayList<>();
         for (ExprFunction2 equality : equalities) {

@@ -42,8 +42,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Notices the comparisons of one run that fail on the kinds of their values. Confined to the query's thread.
  *
- * <p>An order such as {@code <} fails if the {@link ValueOrder} cannot compare the values. An equality of different kinds is often meant to be false, so
- * it fails only between a boolean, a date or a time and the string that spells it. An inequality also fails between an IRI and its name.
+ * <p>An order such as {@code <} fails if the {@link ValueOrder} cannot compare the values. An equality of different
+ * kinds is often meant to be false, so it fails only between a boolean, a date or a time and the string that spells it.
+ * An inequality also fails between an IRI and its name.
  */
 public final class Mismatches {
 
@@ -53,7 +54,7 @@ public final class Mismatches {
     private static final Pattern DATE =
             Pattern.compile("\\d{4}-\\d\\d-\\d\\d(T\\d\\d:\\d\\d:\\d\\d(?:\\.\\d+)?)?(?:Z|[+-]\\d\\d:\\d\\d)?");
 
-    /** Any plan finds the same least one. */
+    /** Only the least mismatch is reported, so that the diagnostic does not depend on the query plan. */
     private static final Comparator<Mismatch> ORDER = Comparator.comparing(Mismatch::condition)
             .thenComparing(Mismatch::provider)
             .thenComparing(Mismatch::problem);
@@ -169,7 +170,7 @@ public final class Mismatches {
         });
     }
 
-    /** Connects the marks of one plan with these mismatches. */
+    /** Replaces the marked expressions of one query plan with ones that report their mismatches. */
     final class Watcher {
         private final Map<Site, Check> checks = new HashMap<>();
 
@@ -296,7 +297,7 @@ public final class Mismatches {
             }
         }
 
-        /** A mismatch does not count if the rest of the expression has made up for it. */
+        /** A failed comparison does not count if the expression still has a value, as it may with {@code ||}. */
         private @Nullable Mismatch decisive(Findings met, @Nullable NodeValue value, Binding row) {
             String kinds = value == null ? met.incomparable : null;
             if (kinds == null) {
@@ -316,7 +317,10 @@ public final class Mismatches {
         }
     }
 
-    /** Fails if two unequal values are probably meant to be equal, because either result could then select the wrong provider. */
+    /**
+     * Fails if two unequal values are probably meant to be equal, because either result could then select the wrong
+     * provider.
+     */
     private void checkUnequal(NodeValue one, NodeValue other, boolean isNegated) {
         if (isNearMiss(one, other)
                 || isNearMiss(other, one)

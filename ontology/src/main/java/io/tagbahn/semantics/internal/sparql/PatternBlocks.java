@@ -48,22 +48,26 @@ import org.apache.jena.sparql.path.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans blocks of triple patterns and paths: it spells out paths, orders the patterns, tests each condition as soon as its
- * variables have values, and looks up what a condition requires. Confined to the query's thread.
+ * Plans blocks of triple patterns and paths: it spells out paths, orders the patterns, tests each condition as soon as
+ * its variables have values, and looks up what a condition requires. Confined to the query's thread.
  */
 public final class PatternBlocks {
 
     /** A block is planned once for each variable of a condition with {@code ||}, if there are no more than this. */
     private static final int ALTERNATIVES_MAX = 8;
 
-    /** A larger block keeps its written order and has no lookups, because ordering it takes time that no budget limits. */
+    /**
+     * A larger block keeps its written order and has no lookups, because ordering it takes time that no budget limits.
+     */
     private static final long CHOICES_MAX = 1_000_000;
 
     private final Scopes scopes;
     private final PatternOrder order;
     private int pathVariables;
 
-    /** The next pattern to match, the condition that it looks up if any, and the rows that it is expected to produce. */
+    /**
+     * The next pattern to match, the condition that it looks up if any, and the rows that it is expected to produce.
+     */
     private record Step(
             Triple pattern,
             @Nullable Lookup lookup,
@@ -90,7 +94,9 @@ public final class PatternBlocks {
         };
     }
 
-    /** Returns a block as patterns, unions and the paths that cannot be spelled out. Adjacent patterns form one part. */
+    /**
+     * Returns a block as patterns, unions and the paths that cannot be spelled out. Adjacent patterns form one part.
+     */
     List<Op> spellOut(Op block, Variables known) {
         List<Op> parts = new ArrayList<>();
         spellOut(block, known, parts);
@@ -148,7 +154,9 @@ public final class PatternBlocks {
         ((OpBGP) parts.get(parts.size() - 1)).getPattern().add(pattern);
     }
 
-    /** Returns whether two blocks of patterns join on resources alone, so that they match the same rows as one block. */
+    /**
+     * Returns whether two blocks of patterns join on resources alone, so that they match the same rows as one block.
+     */
     static boolean canMerge(BasicPattern left, BasicPattern right) {
         Set<Node> literals = new HashSet<>();
         left.forEach(pattern -> literals.add(pattern.getObject()));

@@ -25,12 +25,16 @@ import org.apache.jena.util.iterator.ExtendedIterator;
 import org.apache.jena.vocabulary.RDF;
 
 /**
- * Knows the kinds of the objects of a graph's predicates. It notices a bound value that no pattern can match because of its kind, such as
- * the string {@code "EUR"} where all facts have IRIs. {@link Mismatches} does the same for comparisons. Thread-safe.
+ * Knows the kinds of the objects of a graph's predicates. It notices a bound value that no pattern can match because of
+ * its kind, such as the string {@code "EUR"} where all facts have IRIs. {@link Mismatches} does the same for
+ * comparisons. Thread-safe.
  */
 public final class PatternKinds {
 
-    /** A negation looks for some terms of the query among the objects of some predicates. A term may be a variable that gets a value. */
+    /**
+     * A negation looks for some terms of the query among the objects of some predicates. A term may be a variable that
+     * gets a value.
+     */
     public record Probe(List<Node> predicates, List<Node> terms) {}
 
     private record Key(Node predicate, String kind) {}
@@ -40,7 +44,10 @@ public final class PatternKinds {
     private final Graph graph;
     private final Synonyms synonyms;
 
-    /** Has only the predicates of the graph. A value names the kinds that their objects have instead, or is empty if one has the key's kind. */
+    /**
+     * Has only the predicates of the graph. A value names the kinds that their objects have instead, or is empty if one
+     * has the key's kind.
+     */
     private final Map<Key, Optional<String>> otherKinds = new ConcurrentHashMap<>();
 
     /** For the predicates within negations, how many of their objects have each kind. */
@@ -64,7 +71,9 @@ public final class PatternKinds {
                                 !given.containsAll(countsOf(predicate).keySet()));
     }
 
-    /** Returns whether a value is text or an IRI, although at least as many objects of its predicate have another kind. */
+    /**
+     * Returns whether a value is text or an IRI, although at least as many objects of its predicate have another kind.
+     */
     boolean isStray(NodeValue value, List<Node> predicates) {
         String kind = kindOf(value);
         return (isText(value) || value.isIRI())

@@ -21,7 +21,10 @@ import org.apache.jena.sparql.sse.Item;
 import org.apache.jena.sparql.util.Context;
 import org.apache.jena.vocabulary.RDF;
 
-/** Makes ARQ match the most selective triple pattern first, by weighting each with the rows that it is expected to produce. */
+/**
+ * Makes ARQ match the most selective triple pattern first, by weighting each with the rows that it is expected to
+ * produce.
+ */
 public final class PatternOrder extends ReorderTransformationSubstitution {
 
     /** The rows of a pattern whose subject and object are known. It can only remove rows. */

@@ -35,10 +35,13 @@ import org.apache.jena.sparql.function.FunctionEnv;
 import org.apache.jena.sparql.util.NodeCmp;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code ORDER BY} of a selector. It evaluates each sort key once for each row, and not for each comparison. Immutable. */
+/**
+ * The {@code ORDER BY} of a selector. It evaluates each sort key once for each row, and not for each comparison.
+ * Immutable.
+ */
 public final class RowOrder {
 
-    /** Of several rows that tie, all callers thus choose the same one for a provider. */
+    /** Breaks ties, so that all callers choose the same row for a provider. */
     private static final Comparator<Row> BY_PROVIDER =
             Comparator.<Row, String>comparing(row -> row.provider().toString()).thenComparing(RowOrder::compareColumns);
 
@@ -128,7 +131,10 @@ public final class RowOrder {
         return ranks(sort(groups), _ -> true);
     }
 
-    /** Returns whether any subset of the groups keeps its order, which it may not if only some of them show that a key has versions. */
+    /**
+     * Returns whether any subset of the groups keeps its order, which it may not if only some of them show that a key
+     * has versions.
+     */
     public boolean isStable(List<Group> groups) {
         return IntStream.range(0, keys.size()).allMatch(i -> {
             List<SortKey> values =
@@ -141,7 +147,10 @@ public final class RowOrder {
         });
     }
 
-    /** Reads the keys that have versions as such. The result is ready for {@link #warnings}, and then for {@link #sort}. */
+    /**
+     * Converts the sort keys whose values are version numbers. The result is ready for {@link #warnings}, and then for
+     * {@link #sort}.
+     */
     public static List<Group> withVersions(List<Group> groups) {
         return rankingOf(groups, Group::key, group -> group.rows().stream().map(Row::provider))
                 .map(ranked -> groups.stream()
@@ -227,8 +236,8 @@ public final class RowOrder {
     }
 
     /**
-     * Returns a function that reads a key as a version where the providers {@linkplain SortKey#versionVote vote} for that, if they do for
-     * any. A provider with many rows counts once.
+     * Returns a function that reads a key as a version where the providers {@linkplain SortKey#versionVote vote} for
+     * that, if they do for any. A provider with many rows counts once.
      */
     private static <T> Optional<UnaryOperator<List<SortKey>>> rankingOf(
             List<T> all, Function<T, List<SortKey>> keyOf, Function<T, Stream<?>> providersOf) {

@@ -17,8 +17,8 @@ import org.apache.jena.sparql.util.NodeCmp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An aggregate that one provider's wrong value cannot spoil for the others. {@code MIN} and {@code MAX} give the value that
- * {@code ORDER BY} would rank first, and {@code AVG} leaves out what is no number.
+ * An aggregate that one provider's wrong value cannot spoil for the others. {@code MIN} and {@code MAX} give the value
+ * that {@code ORDER BY} would rank first, and {@code AVG} leaves out what is no number.
  */
 final class SelectorAggregate extends AggregatorBase {
 
@@ -32,7 +32,10 @@ final class SelectorAggregate extends AggregatorBase {
         this.isOfOneProvider = isOfOneProvider;
     }
 
-    /** @param isOfOneProvider whether a group has only the rows of one provider, whose wrong value then fails its own aggregate */
+    /**
+     * @param isOfOneProvider whether a group has only the rows of one provider, whose wrong value then fails its own
+     *     aggregate
+     */
     static Aggregator of(Aggregator written, boolean isOfOneProvider) {
         return switch (written instanceof SelectorAggregate ? "" : written.getName()) {
             case "MIN", "MAX" -> new SelectorAggregate(written, isOfOneProvider);

@@ -17,7 +17,10 @@ import org.apache.jena.sparql.expr.ExprFunction2;
 import org.apache.jena.sparql.expr.NodeValue;
 import org.apache.jena.sparql.expr.nodevalue.XSDFuncOp;
 
-/** Makes a selector's functions calculate with quoted numbers, and gives what they compute its {@linkplain CanonicalTerms canonical term}. */
+/**
+ * Makes a selector's functions calculate with quoted numbers, and gives what they compute its
+ * {@linkplain CanonicalTerms canonical term}.
+ */
 final class SelectorFunctions {
 
     private static final Set<String> ARITHMETIC =

@@ -14,7 +14,8 @@ import org.apache.jena.sparql.util.NodeCmp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of a value in a selector's one order, which is total. {@link ValueOrder} applies it to expressions.
+ * The place of a value in the total order that all parts of a selector use. {@link ValueOrder} applies it to
+ * expressions.
  *
  * @param number a number's value, or the seconds of a date, a time or a duration
  * @param version the parts of a {@link Tier#VERSION}
@@ -45,8 +46,8 @@ record SortKey(
             DatatypeConstants.SECONDS, 1);
 
     /**
-     * The kinds of value, which keep their places in either direction, so that a value that cannot be ranked never wins. Only
-     * resources change sides, because in SPARQL they are less than literals.
+     * The kinds of value, which keep their places in either direction, so that a value that cannot be ranked never
+     * wins. Only resources change sides, because in SPARQL they are less than literals.
      */
     enum Tier {
         VERSION,
@@ -128,8 +129,8 @@ record SortKey(
     }
 
     /**
-     * The values of a key rank {@link #asVersion as versions} if the sum of their votes is positive. Unquoted numbers vote against
-     * that, so that one provider's "1.2.3" cannot turn all fees into versions.
+     * The values of a key rank {@link #asVersion as versions} if the sum of their votes is positive. Unquoted numbers
+     * vote against that, so that one provider's "1.2.3" cannot turn all fees into versions.
      */
     int versionVote() {
         if (value != null && value.isString()) {

@@ -23,7 +23,8 @@ final class SortKeyKinds {
     private SortKeyKinds() {}
 
     /**
-     * Names one provider for each kind but the expected one, which is a version or a number if there is any, and else the most frequent.
+     * Names one provider for each kind but the expected one, which is a version or a number if there is any, and else
+     * the most frequent.
      *
      * @param key the position of the key
      */
@@ -57,7 +58,8 @@ final class SortKeyKinds {
                             "the sort key " + text + " is " + kind
                                     + expected.map(usual -> ", where others have " + usual)
                                             .orElse("")
-                                    + ", so the row is not ranked by value; correct the facts, or add a FILTER such as isNumeric"));
+                                    + ", so the row is not ranked by value;"
+ + " correct the facts, or add a FILTER such as isNumeric"));
         }
         if (expected.equals(Optional.of(VERSION))) {
             loneVersion(text, key, groups).ifPresent(warnings::add);
@@ -65,7 +67,10 @@ final class SortKeyKinds {
         return warnings;
     }
 
-    /** Nothing tells the fees "0.5", "0.25" and a mistaken "1.2.3" from versions, so an order that depends on one value gets a warning. */
+    /**
+     * Nothing distinguishes the fees "0.5", "0.25" and a mistaken "1.2.3" from versions, so an order that depends on
+     * one value gets a warning.
+     */
     private static Optional<Diagnostic> loneVersion(String text, int key, List<Group> groups) {
         List<String> providers = groups.stream()
                 .filter(group -> group.key().get(key).versionVote() > 0)

@@ -17,8 +17,8 @@ import org.apache.jena.sparql.function.FunctionEnv;
 import org.apache.jena.vocabulary.XSD;
 
 /**
- * Makes expressions treat a literal such as {@code "de"^^xsd:language} as a string, as patterns do. ARQ knows no value for most
- * types that are derived from {@code xsd:string}, so a filter would drop such a literal.
+ * Makes expressions treat a literal such as {@code "de"^^xsd:language} as a string, as patterns do. ARQ knows no value
+ * for most types that are derived from {@code xsd:string}, so a filter would drop such a literal.
  */
 public class StringValues extends ExprTransformCopy {
 

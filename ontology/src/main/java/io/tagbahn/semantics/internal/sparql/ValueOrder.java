@@ -15,8 +15,8 @@ import org.apache.jena.sparql.expr.ExprNotComparableException;
 import org.apache.jena.sparql.expr.NodeValue;
 
 /**
- * Compares two values in a selector's expressions, by their {@link SortKey}s. It differs from sorting only where two values have no
- * order: those of different kinds, and a date and any other value on that day, which are equal.
+ * Compares two values in a selector's expressions, by their {@link SortKey}s. It differs from sorting only where two
+ * values have no order: those of different kinds, and a date and any other value on that day, which are equal.
  */
 final class ValueOrder {
 
@@ -45,7 +45,8 @@ final class ValueOrder {
     /**
      * Applies {@code =}, {@code !=}, {@code <} or another order.
      *
-     * @throws ExprEvalException if the values cannot be compared, which for an order is an {@link ExprNotComparableException}
+     * @throws ExprEvalException if the values cannot be compared, which for an order is an
+     *     {@link ExprNotComparableException}
      */
     static NodeValue test(ExprFunction2 operator, NodeValue one, NodeValue other) {
         if (areStandard(one, other)) {

@@ -23,8 +23,9 @@ import org.apache.jena.sparql.util.ExprUtils;
 /**
  * Marks an expression whose comparisons {@link Mismatches} watches. Until then, it has the value of its argument.
  *
- * <p>A watched condition lets a row pass if it has a mismatch, and the {@link Verdict} at the filter's written place decides. So
- * only the rows that meet all other conditions and patterns get a diagnostic, however early the optimizer tests the condition.
+ * <p>A watched condition lets a row pass if it has a mismatch, and the {@link Verdict} at the filter's written place
+ * decides. So only the rows that meet all other conditions and patterns get a diagnostic, however early the optimizer
+ * tests the condition.
  */
 public final class Watched extends ExprFunction1 {
 
@@ -62,7 +63,7 @@ public final class Watched extends ExprFunction1 {
         return new Watched(expression, site);
     }
 
-    /** The last condition of a filter, which rejects the rows that its watched conditions have let pass. */
+    /** The last condition of a filter, which rejects the rows that have passed only because of a mismatch. */
     public static final class Verdict extends ExprFunction0 {
         final List<Site> sites;
 
