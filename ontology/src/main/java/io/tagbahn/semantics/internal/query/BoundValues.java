@@ -106,7 +106,7 @@ public final class BoundValues {
                     "value",
                     "the value is not one Turtle term; write a number, true, false, \"text\" in quotes,"
                             + " an <IRI>, or a name with a prefix that the query declares,"
- + " without a # comment or space around it");
+                            + " without a # comment or space around it");
         }
         return toTerm(node);
     }

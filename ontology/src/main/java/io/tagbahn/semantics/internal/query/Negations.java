@@ -3,12 +3,12 @@ package io.tagbahn.semantics.internal.query;
 
 import static io.tagbahn.semantics.internal.sparql.SelectorVariables.PROVIDER;
 
-import io.tagbahn.semantics.internal.query.Ownership.Edge;
+import io.tagbahn.semantics.internal.query.VariableOwners.Edge;
 import io.tagbahn.semantics.internal.sparql.Doubt;
 import io.tagbahn.semantics.internal.sparql.Expressions;
+import io.tagbahn.semantics.internal.sparql.Monitored;
 import io.tagbahn.semantics.internal.sparql.PatternBlocks;
 import io.tagbahn.semantics.internal.sparql.PatternKinds.Probe;
-import io.tagbahn.semantics.internal.sparql.Watched;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -75,10 +75,10 @@ final class Negations {
     Negations(Op written, Set<Probe> doubted, SerializationContext names) {
         this.doubted = doubted;
         this.names = names;
-        this.rows = rewrite(written, Ownership.of(written));
+        this.rows = rewrite(written, VariableOwners.of(written));
     }
 
-    private Op rewrite(Op operation, Ownership scope) {
+    private Op rewrite(Op operation, VariableOwners scope) {
         if (PatternBlocks.isBlock(operation)) {
             return rewriteBlock(operation, scope);
         }
@@ -89,7 +89,8 @@ final class Negations {
                 minus.copy(rewrite(minus.getLeft(), scope), rewrite(minus.getRight(), negate(minus.getRight(), scope)));
             case OpLeftJoin optional -> {
                 Op right = optional.getRight();
-                Ownership inner = scope.mustStayUnbound(optional) ? negate(right, scope) : Ownership.of(right);
+                VariableOwners inner =
+                        scope.mustStayUnbound(optional) ? negate(right, scope) : VariableOwners.of(right);
                 ExprList conditions = optional.getExprs() == null ? null : rewrite(optional.getExprs(), inner);
                 yield OpLeftJoin.createLeftJoin(rewrite(optional.getLeft(), scope), rewrite(right, inner), conditions);
             }
@@ -97,14 +98,14 @@ final class Negations {
             case Op1 unary -> {
                 // A further row can remove another from an aggregate or a limit, so these start afresh.
                 boolean startsAfresh = unary instanceof OpGroup || unary instanceof OpSlice;
-                yield unary.copy(rewrite(unary.getSubOp(), startsAfresh ? Ownership.of(unary.getSubOp()) : scope));
+                yield unary.copy(rewrite(unary.getSubOp(), startsAfresh ? VariableOwners.of(unary.getSubOp()) : scope));
             }
             default -> operation;
         };
     }
 
-    private Ownership negate(Op pattern, Ownership scope) {
-        for (Triple step : new QueryTerms(pattern).steps) {
+    private VariableOwners negate(Op pattern, VariableOwners scope) {
+        for (Triple step : new QueryTerms(pattern).triples) {
             List.of(step.getSubject(), step.getPredicate(), step.getObject()).stream()
                     .filter(Node::isURI)
                     .forEach(term -> iris.add(term.getURI()));
@@ -112,10 +113,10 @@ final class Negations {
         return scope.enter(pattern, /* negates= */ true);
     }
 
-    private Op rewriteBlock(Op block, Ownership scope) {
+    private Op rewriteBlock(Op block, VariableOwners scope) {
         PathBlock kept = new PathBlock();
         List<Op> widened = new ArrayList<>();
-        for (Edge edge : Ownership.edgesOf(block)) {
+        for (Edge edge : VariableOwners.edgesOf(block)) {
             List<Node> terms = scope.termsFor(edge.pattern().getObject());
             if (edge.isForward()
                     && scope.isExposed(edge.pattern().getSubject())
@@ -159,20 +160,20 @@ final class Negations {
         return PathLib.pathToTriples(block);
     }
 
-    private ExprList rewrite(ExprList conditions, Ownership scope) {
+    private ExprList rewrite(ExprList conditions, VariableOwners scope) {
         ExprList rewritten = new ExprList();
         conditions.forEach(condition -> rewritten.add(rewrite(condition, scope, /* meets= */ true)));
         return rewritten;
     }
 
     /** @param meets the result of the expression that helps to meet its condition */
-    private Expr rewrite(Expr test, Ownership scope, boolean meets) {
+    private Expr rewrite(Expr test, VariableOwners scope, boolean meets) {
         if (test instanceof ExprFunctionOp exists) {
             Op pattern = exists.getGraphPattern();
             boolean negates = (exists instanceof E_NotExists) == meets;
-            Ownership inner = negates ? negate(pattern, scope) : scope.enter(pattern, /* negates= */ false);
+            VariableOwners inner = negates ? negate(pattern, scope) : scope.enter(pattern, /* negates= */ false);
             return exists.copy(new ExprList(), rewrite(pattern, inner));
-        } else if (test instanceof Watched
+        } else if (test instanceof Monitored
                 || test instanceof E_LogicalAnd
                 || test instanceof E_LogicalOr
                 || test instanceof E_LogicalNot) {
@@ -192,7 +193,7 @@ final class Negations {
         List<Var> operands = scope.sourcesOf(test);
         List<Var> own = operands.stream().filter(scope::isExposed).toList();
         List<Var> rivals = operands.stream().filter(scope::isForeign).toList();
-        if (own.isEmpty() || Watched.hasExists(test)) {
+        if (own.isEmpty() || Monitored.hasExists(test)) {
             return test;
         }
         ExprList arguments = new ExprList(test);
@@ -202,10 +203,11 @@ final class Negations {
         List<List<Node>> predicates = own.stream().map(scope::predicatesOf).toList();
         return new Doubt(
                 arguments,
-                new Doubt.Site(Watched.format(test, names), meets, predicates, rivals.size(), /* isEquality= */ false));
+                new Doubt.Site(
+                        Monitored.format(test, names), meets, predicates, rivals.size(), /* isEquality= */ false));
     }
 
-    private Expr rewriteEquality(Expr test, Ownership scope, boolean meets) {
+    private Expr rewriteEquality(Expr test, VariableOwners scope, boolean meets) {
         List<Expr> operands = new ArrayList<>(test.getFunction().getArgs());
         if (operands.size() == 2 && !hasPredicates(operands.getFirst(), scope)) {
             operands.addFirst(operands.removeLast());
@@ -226,11 +228,11 @@ final class Negations {
                 .toList();
         operands.addFirst(test);
         Doubt.Site site =
-                new Doubt.Site(Watched.format(test, names), meets, List.of(predicates), 0, /* isEquality= */ true);
+                new Doubt.Site(Monitored.format(test, names), meets, List.of(predicates), 0, /* isEquality= */ true);
         return isDoubted(predicates, terms) ? new Doubt(new ExprList(operands), site) : test;
     }
 
-    private static boolean hasPredicates(Expr operand, Ownership scope) {
+    private static boolean hasPredicates(Expr operand, VariableOwners scope) {
         return operand.isVariable()
                 && !operand.asVar().equals(PROVIDER)
                 && scope.isExposed(operand.asVar())

@@ -14,13 +14,13 @@ import io.tagbahn.semantics.internal.rules.PredicateSet;
 import io.tagbahn.semantics.internal.sparql.Budget;
 import io.tagbahn.semantics.internal.sparql.Doubt;
 import io.tagbahn.semantics.internal.sparql.FirstRow;
+import io.tagbahn.semantics.internal.sparql.Monitored;
 import io.tagbahn.semantics.internal.sparql.PatternKinds;
 import io.tagbahn.semantics.internal.sparql.RowOrder;
 import io.tagbahn.semantics.internal.sparql.RowOrder.Group;
 import io.tagbahn.semantics.internal.sparql.RowOrder.Row;
 import io.tagbahn.semantics.internal.sparql.SelectorVariables;
 import io.tagbahn.semantics.internal.sparql.StringValues;
-import io.tagbahn.semantics.internal.sparql.Watched;
 import io.tagbahn.semantics.internal.view.CanonicalTerms;
 import io.tagbahn.text.Suggestions;
 import java.util.ArrayList;
@@ -108,7 +108,7 @@ public final class ProviderQuery {
         require(isSetByQuery(PROVIDER.getName()), "selects ?provider, but no pattern has that variable");
         this.required = new RequiredPatterns(whole, PROVIDER);
         this.asksAboutVersions = terms.iris.stream().anyMatch(ProviderQuery::isAboutVersions);
-        this.linksToProviders = terms.steps.stream()
+        this.linksToProviders = terms.triples.stream()
                 .filter(step -> step.getObject().equals(PROVIDER))
                 .map(Triple::getPredicate)
                 .collect(Collectors.toUnmodifiableSet());
@@ -125,7 +125,7 @@ public final class ProviderQuery {
         Op unsorted = query.hasOrderBy() ? ((OpOrder) unprojected).getSubOp() : unprojected;
         List<SortCondition> written = query.hasOrderBy() ? query.getOrderBy() : List.of();
         SerializationContext names = new SerializationContext(prefixes);
-        this.negations = new Negations(Watched.all(unsorted, names), doubted, names);
+        this.negations = new Negations(Monitored.all(unsorted, names), doubted, names);
         this.isOrdered = query.hasOrderBy();
         this.order = new RowOrder(
                 negations.rows,
@@ -240,7 +240,7 @@ public final class ProviderQuery {
 
     /** Returns the triple patterns, and the steps of the paths. */
     public List<Triple> patterns() {
-        return Collections.unmodifiableList(terms.steps);
+        return Collections.unmodifiableList(terms.triples);
     }
 
     /** Returns whether {@link #compared} has a pattern for any graph. */

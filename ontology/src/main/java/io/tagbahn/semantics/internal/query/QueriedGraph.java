@@ -158,7 +158,7 @@ public final class QueriedGraph {
         return rows instanceof OpGroup group
                 && group.getGroupVars().getVars().stream().allMatch(values::contains)
                 && new QueryTerms(group)
-                        .steps.stream()
+                        .triples.stream()
                                 .allMatch(step -> views.withPart(step.getSubject())
                                                 .isEmpty()
                                         && views.ofProvider(step.getSubject()).isEmpty()

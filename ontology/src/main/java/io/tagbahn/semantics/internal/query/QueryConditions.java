@@ -4,9 +4,9 @@ package io.tagbahn.semantics.internal.query;
 import static io.tagbahn.semantics.internal.sparql.SelectorVariables.PROVIDER;
 
 import io.tagbahn.semantics.internal.sparql.Budget;
+import io.tagbahn.semantics.internal.sparql.Monitored;
 import io.tagbahn.semantics.internal.sparql.PatternBlocks;
 import io.tagbahn.semantics.internal.sparql.Scopes;
-import io.tagbahn.semantics.internal.sparql.Watched;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -227,7 +227,7 @@ final class QueryConditions {
             } else {
                 add(
                         place,
-                        "FILTER (" + Watched.format(test, names) + ")",
+                        "FILTER (" + Monitored.format(test, names) + ")",
                         rows,
                         evidence,
                         labelsOf(test.getVarsMentioned()));

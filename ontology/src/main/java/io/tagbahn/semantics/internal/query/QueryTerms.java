@@ -75,7 +75,7 @@ final class QueryTerms extends OpVisitorBase {
     final Set<Node> classes = new LinkedHashSet<>();
 
     /** The triple patterns, and the steps of the paths. */
-    final List<Triple> steps = new ArrayList<>();
+    final List<Triple> triples = new ArrayList<>();
 
     boolean makesUuids;
 
@@ -183,7 +183,7 @@ final class QueryTerms extends OpVisitorBase {
     @Override
     public void visit(OpBGP patterns) {
         for (Triple pattern : patterns.getPattern()) {
-            steps.add(pattern);
+            triples.add(pattern);
             predicates.add(pattern);
             noteEnd(pattern.getSubject());
             note(pattern.getPredicate(), matched);
@@ -215,7 +215,7 @@ final class QueryTerms extends OpVisitorBase {
     private void noteSteps(Node from, Path path, Node to) {
         Node between = Var.alloc(".step" + pathVariables++);
         if (path instanceof P_Link link) {
-            steps.add(Triple.create(from, link.getNode(), to));
+            triples.add(Triple.create(from, link.getNode(), to));
         } else if (path instanceof P_Inverse inverse) {
             noteSteps(/* from= */ to, inverse.getSubPath(), /* to= */ from);
         } else if (path instanceof P_Seq sequence) {

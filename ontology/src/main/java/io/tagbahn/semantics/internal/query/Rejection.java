@@ -7,9 +7,9 @@ import io.tagbahn.semantics.internal.description.OwnedIri;
 import io.tagbahn.semantics.internal.query.QueryConditions.Condition;
 import io.tagbahn.semantics.internal.sparql.Budget;
 import io.tagbahn.semantics.internal.sparql.Doubt;
+import io.tagbahn.semantics.internal.sparql.Monitored;
 import io.tagbahn.semantics.internal.sparql.PatternKinds;
 import io.tagbahn.semantics.internal.sparql.SelectorVariables;
-import io.tagbahn.semantics.internal.sparql.Watched;
 import io.tagbahn.semantics.internal.view.CanonicalTerms;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -93,11 +93,11 @@ public record Rejection(String condition, Map<String, List<String>> values) {
         private void run(Op part, BiConsumer<Node, Binding> action) {
             budget.checkDeadline();
             budget.run = new Doubt.Run(kinds, values, budget.mismatches, new HashMap<>());
-            Op watched = Watched.all(Substitutions.rename(part, CanonicalTerms::of), names);
-            Set<PatternKinds.Probe> doubted = new Negations(watched, Set.of(), names).probes;
+            Op monitored = Monitored.all(Substitutions.rename(part, CanonicalTerms::of), names);
+            Set<PatternKinds.Probe> doubted = new Negations(monitored, Set.of(), names).probes;
             doubted.removeIf(probe -> !kinds.meetsOtherKind(probe, values));
             graph.forEachRow(
-                    new Negations(watched, doubted, names).rows, query.linksToProviders(), values, budget, action);
+                    new Negations(monitored, doubted, names).rows, query.linksToProviders(), values, budget, action);
         }
 
         Set<Node> providersOf(Op rows) {

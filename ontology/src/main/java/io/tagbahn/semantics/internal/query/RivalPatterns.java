@@ -70,7 +70,7 @@ final class RivalPatterns {
                 return super.transform(bind, rest);
             }
         };
-        List<Triple> steps = new QueryTerms(Transformer.transform(withoutSubqueries, rows)).steps;
+        List<Triple> steps = new QueryTerms(Transformer.transform(withoutSubqueries, rows)).triples;
         own.addAll(connected(own, steps));
         for (Triple step : steps) {
             if (own.contains(step.getSubject())) {
@@ -83,7 +83,7 @@ final class RivalPatterns {
     }
 
     private Op remove(Op subquery, List<Triple> steps) {
-        steps.addAll(new QueryTerms(subquery).steps);
+        steps.addAll(new QueryTerms(subquery).triples);
         Walker.walk(subquery, new OpVisitorBase() {
             @Override
             public void visit(OpBGP block) {

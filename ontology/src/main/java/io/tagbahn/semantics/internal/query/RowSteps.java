@@ -6,9 +6,9 @@ import static io.tagbahn.semantics.internal.sparql.SelectorVariables.PROVIDER;
 import io.tagbahn.semantics.internal.sparql.Doubt;
 import io.tagbahn.semantics.internal.sparql.Expressions;
 import io.tagbahn.semantics.internal.sparql.Mismatches;
+import io.tagbahn.semantics.internal.sparql.Monitored;
+import io.tagbahn.semantics.internal.sparql.Monitored.Verdict;
 import io.tagbahn.semantics.internal.sparql.SelectorVariables;
-import io.tagbahn.semantics.internal.sparql.Watched;
-import io.tagbahn.semantics.internal.sparql.Watched.Verdict;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -188,7 +188,7 @@ final class RowSteps {
     }
 
     private boolean isStep(Expr expression) {
-        return fits(expression instanceof Watched mark ? mark.getArg() : expression, DEPTH_MAX) && varies(expression);
+        return fits(expression instanceof Monitored mark ? mark.getArg() : expression, DEPTH_MAX) && varies(expression);
     }
 
     private static boolean fits(Expr expression, int depth) {
@@ -201,7 +201,7 @@ final class RowSteps {
         return expression.getVarsMentioned().stream().map(Var::getName).anyMatch(varying::contains);
     }
 
-    /** Every comparison stays in the step, where {@link Mismatches} watches it. */
+    /** Every comparison stays in the step, where {@link Mismatches} monitors it. */
     private Expr withOperands(Expr expression, VarExprList bound) {
         if (expression.isConstant() || (expression.isVariable() && varies(expression))) {
             return expression;

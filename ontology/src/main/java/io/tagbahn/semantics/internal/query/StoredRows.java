@@ -6,11 +6,11 @@ import io.tagbahn.semantics.internal.query.RowSteps.Step;
 import io.tagbahn.semantics.internal.sparql.Budget;
 import io.tagbahn.semantics.internal.sparql.FirstRow;
 import io.tagbahn.semantics.internal.sparql.Mismatches;
+import io.tagbahn.semantics.internal.sparql.Monitored;
 import io.tagbahn.semantics.internal.sparql.RowExpressions;
 import io.tagbahn.semantics.internal.sparql.RowOrder;
 import io.tagbahn.semantics.internal.sparql.RowOrder.Group;
 import io.tagbahn.semantics.internal.sparql.RowOrder.Row;
-import io.tagbahn.semantics.internal.sparql.Watched;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -82,7 +82,8 @@ public final class StoredRows {
         this.graph = graph;
         this.callsPerRow = Math.max(
                 1,
-                steps.find(part -> part.isFunction() && !(part instanceof Watched || part instanceof Watched.Verdict))
+                steps.find(part ->
+                                part.isFunction() && !(part instanceof Monitored || part instanceof Monitored.Verdict))
                         .count());
         this.needsLargeStack =
                 steps.find(RowExpressions::needsLargeStack).findAny().isPresent();

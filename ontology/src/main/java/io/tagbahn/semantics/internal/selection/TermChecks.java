@@ -115,13 +115,11 @@ final class TermChecks {
             equivalences
                     .flatMap(any -> underOtherScheme(term))
                     .filter(other -> !terms.contains(other) && (isInFacts.test(other) || isUsed(other)))
-                    .ifPresent(
-                            other -> diagnostics.add(
-                                    Diagnostic.about(
-                                            term,
-                                            "does not match the facts that use <" + other
-                                                    + ">; use one scheme for schema.org everywhere"
- + " (its JSON-LD context gives http), or ask for both terms")));
+                    .ifPresent(other -> diagnostics.add(Diagnostic.about(
+                            term,
+                            "does not match the facts that use <" + other
+                                    + ">; use one scheme for schema.org everywhere"
+                                    + " (its JSON-LD context gives http), or ask for both terms")));
             if (isUnknown(term, isInFacts)) {
                 String advice = nearest(term, factTerms, isInFacts)
                         .map(meant -> "; did you mean " + meant + "?")
@@ -143,16 +141,15 @@ final class TermChecks {
                         type.getURI(),
                         "has subclasses whose instances the query misses; add @include <RDFS>. to the rules")));
         if (selector.query().makesUuids()) {
-            diagnostics.add(
-                    Diagnostic.doubtful(
-                            "UUID",
-                            "a UUID is not made for each call, but only when the facts change;"
- + " to spread calls, remove LIMIT or ask for ties"));
+            diagnostics.add(Diagnostic.doubtful(
+                    "UUID",
+                    "a UUID is not made for each call, but only when the facts change;"
+                            + " to spread calls, remove LIMIT or ask for ties"));
         }
         if (!knowsHosts) {
             diagnostics.add(Diagnostic.hint("the query reads more than " + DisputeFinder.STATEMENTS_MAX
                     + " statements whose hosts decide whether they count,"
- + " so it may select a wrong version or compare with a drained provider;"
+                    + " so it may select a wrong version or compare with a drained provider;"
                     + " register descriptions instead of plain tags, and compare providers with ORDER BY"));
         }
         return new Findings(diagnostics, unknownTerms, inFacts);

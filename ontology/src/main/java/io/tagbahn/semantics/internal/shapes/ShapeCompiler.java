@@ -4,7 +4,7 @@ package io.tagbahn.semantics.internal.shapes;
 import static io.tagbahn.semantics.internal.shapes.StatedShapes.sh;
 
 import io.tagbahn.semantics.internal.sparql.Budget;
-import io.tagbahn.semantics.internal.sparql.Patterns;
+import io.tagbahn.semantics.internal.sparql.RegularExpressions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -169,7 +169,7 @@ final class ShapeCompiler {
             }
         } else if (name.equals("pattern")) {
             try {
-                Patterns.compile(
+                RegularExpressions.compile(
                         NodeFunctions.str(triple.getObject()),
                         stated.objects(triple.getSubject(), sh("flags")).stream()
                                 .map(NodeFunctions::str)
@@ -231,7 +231,7 @@ final class ShapeCompiler {
             // With the flag q, Jena has already quoted the pattern.
             String flags = Objects.toString(stated.getFlagsStr(), "");
             String pattern = stated.getPattern();
-            this.bounded = Patterns.compile(
+            this.bounded = RegularExpressions.compile(
                     flags.contains("q") && pattern.startsWith("\\Q") && pattern.endsWith("\\E")
                             ? pattern.substring(2, pattern.length() - 2)
                             : pattern,
@@ -246,7 +246,7 @@ final class ShapeCompiler {
         protected @Nullable ReportItem validate(ValidationContext context, Node value) {
             Budget budget = Objects.requireNonNull(((ShapeGraph) context.getDataGraph()).budget);
             return !value.isBlank()
-                            && Patterns.matcher(bounded, NodeFunctions.str(value), budget)
+                            && RegularExpressions.matcher(bounded, NodeFunctions.str(value), budget)
                                     .find()
                     ? null
                     : new ReportItem("does not match", value);

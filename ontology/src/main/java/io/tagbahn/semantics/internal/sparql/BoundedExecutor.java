@@ -114,12 +114,12 @@ final class BoundedExecutor extends OpExecutor {
 
     @Override
     protected QueryIterator execute(OpPath path, QueryIterator input) {
-        return Access.forEach(input, execCxt, row -> Access.follow(path.getTriplePath(), row, execCxt));
+        return PlanOperator.forEach(input, execCxt, row -> PlanOperator.follow(path.getTriplePath(), row, execCxt));
     }
 
     @Override
     protected QueryIterator execute(OpLabel label, QueryIterator input) {
-        return label.getObject() instanceof Access access
+        return label.getObject() instanceof PlanOperator access
                 ? access.execute(label.getSubOp(), input, execCxt)
                 : super.execute(label, input);
     }
@@ -130,7 +130,7 @@ final class BoundedExecutor extends OpExecutor {
      */
     @Override
     protected QueryIterator execute(OpConditional optional, QueryIterator input) {
-        return Access.forEach(exec(optional.getLeft(), input), execCxt, row -> {
+        return PlanOperator.forEach(exec(optional.getLeft(), input), execCxt, row -> {
             QueryIterator matches = QC.execute(optional.getRight(), QueryIterSingleton.create(row, execCxt), execCxt);
             return new QueryIterDefaulting(matches, row, execCxt);
         });

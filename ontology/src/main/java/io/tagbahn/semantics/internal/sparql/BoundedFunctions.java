@@ -42,11 +42,11 @@ import org.apache.jena.sparql.expr.aggregate.Aggregator;
 final class BoundedFunctions extends ExprTransformCopy {
 
     private final Budget budget;
-    private final Patterns patterns;
+    private final RegularExpressions patterns;
 
     BoundedFunctions(Budget budget) {
         this.budget = budget;
-        this.patterns = new Patterns(budget);
+        this.patterns = new RegularExpressions(budget);
     }
 
     @Override

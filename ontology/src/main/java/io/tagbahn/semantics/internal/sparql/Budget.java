@@ -168,12 +168,11 @@ public final class Budget {
     public void retainRow() {
         step();
         if (++retainedRows > rowsMax) {
-            throw fail(
-                    new InvalidArgument(
-                            "query",
-                            "needs more than " + rowsMax
-                                    + " rows in memory to sort, group, join or deduplicate;"
- + " narrow the input of these operations"));
+            throw fail(new InvalidArgument(
+                    "query",
+                    "needs more than " + rowsMax
+                            + " rows in memory to sort, group, join or deduplicate;"
+                            + " narrow the input of these operations"));
         }
     }
 

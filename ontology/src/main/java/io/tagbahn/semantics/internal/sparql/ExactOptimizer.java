@@ -87,11 +87,11 @@ final class ExactOptimizer implements Rewrite {
     }
 
     /** Returns an operation with the rows of the given one that meet the conditions. */
-    private Op plan(Op operation, InputRows input, List<Condition> conditions) {
+    private Op plan(Op operation, InputRows input, List<Conjunct> conditions) {
         if (PatternBlocks.isBlock(operation)) {
             return planBlock(operation, input, conditions);
         }
-        List<Condition> last = new ArrayList<>(conditions);
+        List<Conjunct> last = new ArrayList<>(conditions);
         Op rows = operation;
         if (operation instanceof OpJoin join) {
             rows = planJoin(join, input, last);
@@ -99,36 +99,36 @@ final class ExactOptimizer implements Rewrite {
             rows = planOptional(optional, input, last);
         } else if (operation instanceof OpUnion union) {
             // Copies of nested EXISTS would multiply.
-            List<Condition> early =
-                    Condition.take(last, condition -> !condition.reads().readsGraph());
+            List<Conjunct> early =
+                    Conjunct.take(last, condition -> !condition.reads().readsGraph());
             rows = OpUnion.create(plan(union.getLeft(), input, early), plan(union.getRight(), input, early));
         } else if (operation instanceof OpMinus minus) {
             rows = minus.copy(
-                    plan(minus.getLeft(), input, Condition.take(last, any -> true)), rewrite(minus.getRight()));
+                    plan(minus.getLeft(), input, Conjunct.take(last, any -> true)), rewrite(minus.getRight()));
         } else if (operation instanceof OpFilter filter) {
             last.addAll(0, conditionsOf(filter.getExprs(), input.after(scopes.of(filter.getSubOp()))));
-            rows = plan(filter.getSubOp(), input, Condition.take(last, ExactOptimizer::isMovable));
+            rows = plan(filter.getSubOp(), input, Conjunct.take(last, ExactOptimizer::isMovable));
         } else if (operation instanceof Op1 unary) {
             rows = planUnary(unary, input, last);
         }
-        return Condition.filter(last, rows);
+        return Conjunct.filter(last, rows);
     }
 
-    private static boolean isMovable(Condition condition) {
-        return condition.reads().isStable() && !(condition.expression() instanceof Watched.Verdict);
+    private static boolean isMovable(Conjunct condition) {
+        return condition.reads().isStable() && !(condition.expression() instanceof Monitored.Verdict);
     }
 
-    private Op planBlock(Op block, InputRows input, List<Condition> conditions) {
+    private Op planBlock(Op block, InputRows input, List<Conjunct> conditions) {
         List<Op> parts = !keepsPaths
                 ? blocks.spellOut(block, input.possible())
                 : block instanceof OpSequence sequence ? sequence.getElements() : List.of(block);
         Variables all = scopes.of(block).possible();
-        List<Condition> pending = new ArrayList<>(conditions);
+        List<Conjunct> pending = new ArrayList<>(conditions);
         InputRows rows = input;
         Op plan = OpTable.unit();
         for (Op part : parts) {
             InputRows after = rows.after(scopes.of(part).certain());
-            List<Condition> settled = Condition.take(pending, condition -> condition.isSettled(after, all));
+            List<Conjunct> settled = Conjunct.take(pending, condition -> condition.isSettled(after, all));
             Op next = part instanceof OpBGP patterns
                     ? blocks.plan(patterns.getPattern().getList(), rows, settled)
                     : part instanceof OpPath path
@@ -137,15 +137,15 @@ final class ExactOptimizer implements Rewrite {
             plan = PatternBlocks.sequence(plan, next);
             rows = after;
         }
-        return Condition.filter(pending, plan);
+        return Conjunct.filter(pending, plan);
     }
 
     /** @param last the conditions, from which it removes those that it has placed */
-    private Op planJoin(OpJoin join, InputRows input, List<Condition> last) {
+    private Op planJoin(OpJoin join, InputRows input, List<Conjunct> last) {
         boolean isFirst = input.possible().isEmpty();
         BasicPattern merged = isFirst && !keepsPaths ? merge(join) : null;
         if (merged != null) {
-            return blocks.plan(merged.getList(), input, Condition.take(last, any -> true));
+            return blocks.plan(merged.getList(), input, Conjunct.take(last, any -> true));
         }
         boolean isSwapped = isFirst
                 && join.getRight() instanceof OpTable
@@ -154,13 +154,13 @@ final class ExactOptimizer implements Rewrite {
         Op right = isSwapped ? join.getLeft() : join.getRight();
         InputRows between = input.after(scopes.of(left));
         Scope scope = scopes.of(right);
-        Op first = plan(left, input, Condition.take(last, test -> test.isSettled(between, scope.possible())));
+        Op first = plan(left, input, Conjunct.take(last, test -> test.isSettled(between, scope.possible())));
         // Joining a table keeps the left rows in memory, which the budget counts only for a join.
         if (scope.accepts(between.possible()) && !(right instanceof OpTable)) {
-            return PatternBlocks.sequence(first, plan(right, between.asJoined(), Condition.take(last, any -> true)));
+            return PatternBlocks.sequence(first, plan(right, between.asJoined(), Conjunct.take(last, any -> true)));
         }
-        List<Condition> own =
-                Condition.take(last, test -> test.reads().variables().isWithin(scope.certain()));
+        List<Conjunct> own =
+                Conjunct.take(last, test -> test.reads().variables().isWithin(scope.certain()));
         Optional<Op> subquery = planSubquery(right, between, own);
         return subquery.isPresent()
                 ? PatternBlocks.sequence(first, subquery.get())
@@ -187,7 +187,7 @@ final class ExactOptimizer implements Rewrite {
     /**
      * Plans a subquery that has no modifier but {@code DISTINCT} to run for each row, if both always bind a variable.
      */
-    private Optional<Op> planSubquery(Op subquery, InputRows input, List<Condition> conditions) {
+    private Optional<Op> planSubquery(Op subquery, InputRows input, List<Conjunct> conditions) {
         Op selected = subquery instanceof OpDistinct distinct ? distinct.getSubOp() : subquery;
         Variables shared = scopes.of(selected).certain().among(input.certain());
         if (!(selected instanceof OpProject project)
@@ -199,38 +199,39 @@ final class ExactOptimizer implements Rewrite {
                 .filter(variable -> scopes.of(variable).overlaps(shared))
                 .toList();
         Op rows = project.copy(plan(project.getSubOp(), new InputRows(shared, shared, shared), List.of()));
-        return Optional.of(Condition.filter(
+        return Optional.of(Conjunct.filter(
                 conditions,
                 OpLabel.create(
-                        new Access.Subquery(variables), subquery instanceof OpDistinct ? new OpDistinct(rows) : rows)));
+                        new PlanOperator.Subquery(variables),
+                        subquery instanceof OpDistinct ? new OpDistinct(rows) : rows)));
     }
 
-    private Op planOptional(OpLeftJoin optional, InputRows input, List<Condition> last) {
+    private Op planOptional(OpLeftJoin optional, InputRows input, List<Conjunct> last) {
         Op right = optional.getRight();
         Scope scope = scopes.of(right);
         InputRows between = input.after(scopes.of(optional.getLeft()));
-        Op left = plan(
-                optional.getLeft(), input, Condition.take(last, test -> test.isSettled(between, scope.possible())));
-        List<Condition> own = conditionsOf(optional.getExprs(), between.after(scope));
+        Op left =
+                plan(optional.getLeft(), input, Conjunct.take(last, test -> test.isSettled(between, scope.possible())));
+        List<Conjunct> own = conditionsOf(optional.getExprs(), between.after(scope));
         if (scope.accepts(between.possible())) {
-            Op rows = plan(right, between.asJoined(), Condition.take(own, ExactOptimizer::isMovable));
-            return new OpConditional(left, Condition.filter(own, rows));
+            Op rows = plan(right, between.asJoined(), Conjunct.take(own, ExactOptimizer::isMovable));
+            return new OpConditional(left, Conjunct.filter(own, rows));
         }
         Optional<Op> subquery = planSubquery(right, between, own);
         if (subquery.isPresent()) {
             return new OpConditional(left, subquery.get());
         }
-        ExprList tests = new ExprList(own.stream().map(Condition::expression).toList());
+        ExprList tests = new ExprList(own.stream().map(Conjunct::expression).toList());
         return OpLeftJoin.createLeftJoin(left, rewrite(right), own.isEmpty() ? null : tests);
     }
 
-    private Op planUnary(Op1 operation, InputRows input, List<Condition> last) {
+    private Op planUnary(Op1 operation, InputRows input, List<Conjunct> last) {
         Op rows = operation.getSubOp();
         InputRows seen = input.after(scopes.of(rows));
         if (operation instanceof OpExtend bind) {
             Variables assigned = scopes.of(bind.getVarExprList().getVars());
-            List<Condition> early =
-                    Condition.take(last, test -> !test.reads().variables().overlaps(assigned));
+            List<Conjunct> early =
+                    Conjunct.take(last, test -> !test.reads().variables().overlaps(assigned));
             return OpExtend.create(plan(rows, input, early), plan(bind.getVarExprList(), seen));
         } else if (operation instanceof OpGroup group) {
             return planGroup(group, input, seen);
@@ -238,7 +239,7 @@ final class ExactOptimizer implements Rewrite {
             List<SortCondition> keys = order.getConditions().stream()
                     .map(key -> new SortCondition(plan(key.getExpression(), seen), key.getDirection()))
                     .toList();
-            return new OpOrder(plan(rows, input, Condition.take(last, any -> true)), keys);
+            return new OpOrder(plan(rows, input, Conjunct.take(last, any -> true)), keys);
         } else if (operation instanceof OpSlice slice) {
             // How a selector ranks depends on all values of a key, so it cannot drop rows early.
             Op planned = plan(rows, input, List.of());
@@ -250,7 +251,7 @@ final class ExactOptimizer implements Rewrite {
         Op planned = plan(
                 rows,
                 input,
-                Condition.take(
+                Conjunct.take(
                         last,
                         test -> !test.reads().readsGraph()
                                 && test.reads().variables().isWithin(passed)));
@@ -300,11 +301,11 @@ final class ExactOptimizer implements Rewrite {
         return slice.copy(rows);
     }
 
-    private List<Condition> conditionsOf(@Nullable ExprList filter, InputRows rows) {
-        List<Condition> conditions = new ArrayList<>();
+    private List<Conjunct> conditionsOf(@Nullable ExprList filter, InputRows rows) {
+        List<Conjunct> conditions = new ArrayList<>();
         if (filter != null) {
             for (Expr conjunct : ExprList.splitConjunction(filter)) {
-                conditions.add(new Condition(plan(conjunct, rows), scopes.readBy(conjunct)));
+                conditions.add(new Conjunct(plan(conjunct, rows), scopes.readBy(conjunct)));
             }
         }
         return conditions;
@@ -353,7 +354,7 @@ final class ExactOptimizer implements Rewrite {
     /** Leaves comparisons alone, so that {@link Mismatches} sees them. */
     static Expr fold(Expr call, boolean isForSelector, FunctionEnv environment) {
         if (call instanceof Unstable
-                || call instanceof Watched
+                || call instanceof Monitored
                 || Mismatches.isComparison(call)
                 || !call.getFunction().getArgs().stream().allMatch(Expr::isConstant)) {
             return call;

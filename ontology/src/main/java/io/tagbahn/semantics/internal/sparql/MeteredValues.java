@@ -44,8 +44,8 @@ final class MeteredValues extends StringValues {
 
     private final Budget budget;
 
-    /** Watches the comparisons of the expressions that this object meters. */
-    private final Mismatches.Watcher watcher;
+    /** Monitors the comparisons of the expressions that this object meters. */
+    private final Mismatches.Monitor monitor;
 
     /** Nesting depth of the functions that are being evaluated. */
     private int depth;
@@ -54,7 +54,7 @@ final class MeteredValues extends StringValues {
 
     MeteredValues(Budget budget) {
         this.budget = budget;
-        this.watcher = budget.mismatches.new Watcher();
+        this.monitor = budget.mismatches.new Monitor();
     }
 
     /** Apply after the optimizer, which would not recognize a metered function. */
@@ -64,15 +64,15 @@ final class MeteredValues extends StringValues {
 
     @Override
     public Expr transform(ExprFunction0 function) {
-        return function instanceof Watched.Verdict verdict
-                ? watcher.watch(verdict)
+        return function instanceof Monitored.Verdict verdict
+                ? monitor.monitor(verdict)
                 : new Metered(super.transform(function), false);
     }
 
     @Override
     public Expr transform(ExprFunction1 function, Expr argument) {
-        if (function instanceof Watched mark) {
-            Expr checked = watcher.watch(mark, argument);
+        if (function instanceof Monitored mark) {
+            Expr checked = monitor.monitor(mark, argument);
             return mark.site.isCondition ? checked : new Metered(checked, false);
         }
         // Jena retains the labels passed to BNODE.
@@ -96,7 +96,7 @@ final class MeteredValues extends StringValues {
     }
 
     private Expr metered(Expr call) {
-        return new Metered(budget.isForSelector() ? watcher.inValueOrder(SelectorFunctions.adapt(call)) : call, false);
+        return new Metered(budget.isForSelector() ? monitor.inValueOrder(SelectorFunctions.adapt(call)) : call, false);
     }
 
     Expr retained(Expr expression) {

@@ -2,8 +2,8 @@
 package io.tagbahn.semantics.internal.sparql;
 
 import io.tagbahn.model.Diagnostic;
-import io.tagbahn.semantics.internal.sparql.Watched.Site;
-import io.tagbahn.semantics.internal.sparql.Watched.Verdict;
+import io.tagbahn.semantics.internal.sparql.Monitored.Site;
+import io.tagbahn.semantics.internal.sparql.Monitored.Verdict;
 import io.tagbahn.semantics.internal.view.CanonicalTerms;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -67,7 +67,7 @@ public final class Mismatches {
      */
     public record Mismatch(String condition, String problem, String provider) {}
 
-    /** What the comparisons of one evaluation of a watched expression have met. */
+    /** What the comparisons of one evaluation of a monitored expression have met. */
     private static final class Findings {
         /** The kinds on which a comparison has failed. */
         @Nullable
@@ -171,22 +171,22 @@ public final class Mismatches {
     }
 
     /** Replaces the marked expressions of one query plan with ones that report their mismatches. */
-    final class Watcher {
+    final class Monitor {
         private final Map<Site, Check> checks = new HashMap<>();
 
         /** Makes a comparison follow the {@link ValueOrder}, and returns any other call as it is. */
         Expr inValueOrder(Expr call) {
-            return compared(call, /* isWatched= */ false);
+            return compared(call, /* isMonitored= */ false);
         }
 
         /** @param argument the mark's argument, after it was metered */
-        Expr watch(Watched mark, Expr argument) {
+        Expr monitor(Monitored mark, Expr argument) {
             Check check = new Check(observe(argument), mark);
             checks.put(mark.site, check);
             return check;
         }
 
-        Expr watch(Verdict verdict) {
+        Expr monitor(Verdict verdict) {
             return new ExprFunction1(NodeValue.TRUE, "verdict") {
                 @Override
                 protected NodeValue evalSpecial(Binding row, FunctionEnv environment) {
@@ -205,7 +205,7 @@ public final class Mismatches {
             };
         }
 
-        /** Returns whether a row that has passed some watched conditions meets them, and reports its mismatches. */
+        /** Returns whether a row that has passed some monitored conditions meets them, and reports its mismatches. */
         private boolean judge(Verdict verdict, Binding row, FunctionEnv environment) {
             boolean isMet = true;
             for (Site site : verdict.sites) {
@@ -232,28 +232,28 @@ public final class Mismatches {
         for (Expr argument : call.getArgs()) {
             arguments.add(observe(argument));
         }
-        return compared(Expressions.withArguments(call, arguments), /* isWatched= */ true);
+        return compared(Expressions.withArguments(call, arguments), /* isMonitored= */ true);
     }
 
-    private Expr compared(Expr call, boolean isWatched) {
+    private Expr compared(Expr call, boolean isMonitored) {
         if (call instanceof E_OneOfBase list) {
             boolean isNegated = call instanceof Membership own ? own.isNegated : call instanceof E_NotOneOf;
-            return new Membership(new ExprList(list.getArgs()), isNegated, isWatched);
+            return new Membership(new ExprList(list.getArgs()), isNegated, isMonitored);
         } else if (call instanceof ExprFunction2 binary && isComparison(call)) {
             ExprFunction2 operator = call instanceof Comparison own ? own.operator : binary;
-            return new Comparison(operator, binary.getArg1(), binary.getArg2(), isWatched);
+            return new Comparison(operator, binary.getArg1(), binary.getArg2(), isMonitored);
         }
         return call;
     }
 
-    /** Evaluates a watched expression. */
+    /** Evaluates a monitored expression. */
     private final class Check extends ExprFunction1 {
-        private final Watched mark;
+        private final Monitored mark;
 
         /** The mismatch that decided the last evaluation. */
         private @Nullable Mismatch mismatch;
 
-        Check(Expr observed, Watched mark) {
+        Check(Expr observed, Monitored mark) {
             super(observed, "checked");
             this.mark = mark;
         }
@@ -343,25 +343,25 @@ public final class Mismatches {
     private final class Comparison extends ExprFunction2 {
         private final ExprFunction2 operator;
         private final boolean isOrder;
-        private final boolean isWatched;
+        private final boolean isMonitored;
 
-        Comparison(ExprFunction2 operator, Expr one, Expr other, boolean isWatched) {
+        Comparison(ExprFunction2 operator, Expr one, Expr other, boolean isMonitored) {
             super(one, other, "compared");
             this.operator = operator;
             this.isOrder = ORDERS.contains(operator.getClass());
-            this.isWatched = isWatched;
+            this.isMonitored = isMonitored;
         }
 
         @Override
         public NodeValue eval(NodeValue one, NodeValue other) {
             try {
                 NodeValue result = ValueOrder.test(operator, one, other);
-                if (isWatched && !isOrder && result.getBoolean() == (operator instanceof E_NotEquals)) {
+                if (isMonitored && !isOrder && result.getBoolean() == (operator instanceof E_NotEquals)) {
                     checkUnequal(one, other, result.getBoolean());
                 }
                 return result;
             } catch (ExprNotComparableException e) {
-                if (isWatched && isOrder) {
+                if (isMonitored && isOrder) {
                     findings().incomparable = kindsOf(one, other);
                 }
                 throw e;
@@ -370,19 +370,19 @@ public final class Mismatches {
 
         @Override
         public Expr copy(Expr one, Expr other) {
-            return new Comparison(operator, one, other, isWatched);
+            return new Comparison(operator, one, other, isMonitored);
         }
     }
 
     /** {@code IN} or {@code NOT IN}. */
     private final class Membership extends E_OneOf {
         private final boolean isNegated;
-        private final boolean isWatched;
+        private final boolean isMonitored;
 
-        Membership(ExprList arguments, boolean isNegated, boolean isWatched) {
+        Membership(ExprList arguments, boolean isNegated, boolean isMonitored) {
             super(arguments);
             this.isNegated = isNegated;
-            this.isWatched = isWatched;
+            this.isMonitored = isMonitored;
         }
 
         @Override
@@ -395,7 +395,7 @@ public final class Mismatches {
                     NodeValue other = element.eval(row, environment);
                     if (ValueOrder.areEqual(value, other)) {
                         return NodeValue.booleanReturn(!isNegated);
-                    } else if (isWatched && value.getValueSpace() != other.getValueSpace()) {
+                    } else if (isMonitored && value.getValueSpace() != other.getValueSpace()) {
                         others.add(other);
                     }
                 } catch (ExprEvalException e) {
@@ -411,7 +411,7 @@ public final class Mismatches {
 
         @Override
         public Expr copy(ExprList arguments) {
-            return new Membership(arguments, isNegated, isWatched);
+            return new Membership(arguments, isNegated, isMonitored);
         }
     }
 }

@@ -70,8 +70,8 @@ public final class PatternBlocks {
      */
     private record Step(
             Triple pattern,
-            @Nullable Lookup lookup,
-            @Nullable Condition source,
+            @Nullable KeyedPattern lookup,
+            @Nullable Conjunct source,
             double rows) {}
 
     PatternBlocks(Scopes scopes, PatternOrder order) {
@@ -166,24 +166,23 @@ public final class PatternBlocks {
         return literals.stream().noneMatch(Node::isVariable);
     }
 
-    Op plan(TriplePath path, InputRows input, List<Condition> conditions) {
+    Op plan(TriplePath path, InputRows input, List<Conjunct> conditions) {
         List<Var> ends = Stream.of(path.getSubject(), path.getObject())
                 .filter(Node::isVariable)
                 .map(Var::alloc)
                 .toList();
         if (ends.size() == 2 && !scopes.of(ends).overlaps(input.possible())) {
-            for (Condition condition : conditions) {
+            for (Conjunct condition : conditions) {
                 for (Var end : ends) {
-                    List<Expr> keys = Lookup.keysOf(condition.equalities(), end, variable -> false);
-                    if (!keys.isEmpty() && keys.stream().allMatch(Lookup::isIri)) {
+                    List<Expr> keys = KeyedPattern.keysOf(condition.equalities(), end, variable -> false);
+                    if (!keys.isEmpty() && keys.stream().allMatch(KeyedPattern::isIri)) {
                         Table starts = TableFactory.create(List.of(end));
                         keys.stream()
                                 .map(key -> BindingFactory.binding(
                                         end, key.getConstant().asNode()))
                                 .distinct()
                                 .forEach(starts::addBinding);
-                        return Condition.filter(
-                                conditions, sequence(OpTable.create(starts), match(path, List.of(end))));
+                        return Conjunct.filter(conditions, sequence(OpTable.create(starts), match(path, List.of(end))));
                     }
                 }
             }
@@ -191,24 +190,24 @@ public final class PatternBlocks {
         List<Var> joined = ends.stream()
                 .filter(end -> scopes.of(end).overlaps(input.joined()))
                 .toList();
-        return Condition.filter(conditions, match(path, joined));
+        return Conjunct.filter(conditions, match(path, joined));
     }
 
     private static Op match(TriplePath path, List<Var> joined) {
         return joined.isEmpty()
                 ? new OpPath(path)
-                : OpLabel.create(new Access.JoinedPath(path, joined), new OpPath(path));
+                : OpLabel.create(new PlanOperator.JoinedPath(path, joined), new OpPath(path));
     }
 
-    Op plan(List<Triple> patterns, InputRows input, List<Condition> conditions) {
+    Op plan(List<Triple> patterns, InputRows input, List<Conjunct> conditions) {
         if (conditions.isEmpty()) {
             return match(patterns, input); // they are ordered when they run
         }
         Variables all = variablesOf(patterns);
-        for (Condition condition : all.overlaps(input.possible()) ? List.<Condition>of() : conditions) {
+        for (Conjunct condition : all.overlaps(input.possible()) ? List.<Conjunct>of() : conditions) {
             Collection<Expr> alternatives = alternativesOf(condition, all);
             if (alternatives.size() > 1) {
-                List<Condition> others = new ArrayList<>(conditions);
+                List<Conjunct> others = new ArrayList<>(conditions);
                 others.remove(condition);
                 return lookUpEach(alternatives, patterns, input, others);
             }
@@ -217,14 +216,14 @@ public final class PatternBlocks {
     }
 
     /** Splits {@code ?a = :x || ?b = :y} by variable, so that each part can be looked up. */
-    private Collection<Expr> alternativesOf(Condition condition, Variables unknown) {
+    private Collection<Expr> alternativesOf(Conjunct condition, Variables unknown) {
         Map<Var, Expr> byVariable = new LinkedHashMap<>();
         for (ExprFunction2 equality : condition.equalities()) {
             boolean isFirst = equality.getArg1().isVariable();
             Expr variable = isFirst ? equality.getArg1() : equality.getArg2();
             if (!variable.isVariable()
                     || !scopes.of(variable.asVar()).isWithin(unknown)
-                    || !Lookup.isIriOrText(isFirst ? equality.getArg2() : equality.getArg1())) {
+                    || !KeyedPattern.isIriOrText(isFirst ? equality.getArg2() : equality.getArg1())) {
                 return List.of();
             }
             byVariable.merge(variable.asVar(), equality, E_LogicalOr::new);
@@ -234,18 +233,18 @@ public final class PatternBlocks {
 
     /** Each alternative leaves out the rows that the earlier ones have found. */
     private Op lookUpEach(
-            Collection<Expr> alternatives, List<Triple> patterns, InputRows input, List<Condition> others) {
-        List<Condition> last =
-                Condition.take(others, condition -> condition.reads().readsGraph());
+            Collection<Expr> alternatives, List<Triple> patterns, InputRows input, List<Conjunct> others) {
+        List<Conjunct> last =
+                Conjunct.take(others, condition -> condition.reads().readsGraph());
         OpDisjunction all = OpDisjunction.create();
         for (Expr alternative : alternatives) {
-            List<Condition> own = new ArrayList<>(others);
-            own.add(new Condition(alternative, scopes.readBy(alternative)));
+            List<Conjunct> own = new ArrayList<>(others);
+            own.add(new Conjunct(alternative, scopes.readBy(alternative)));
             all.add(order(patterns, input, own));
             Expr isNew = new E_LogicalNot(new E_Coalesce(new ExprList(List.of(alternative, NodeValue.FALSE))));
-            others.add(new Condition(isNew, scopes.readBy(isNew)));
+            others.add(new Conjunct(isNew, scopes.readBy(isNew)));
         }
-        return Condition.filter(last, all);
+        return Conjunct.filter(last, all);
     }
 
     private Variables variablesOf(List<Triple> patterns) {
@@ -253,16 +252,16 @@ public final class PatternBlocks {
     }
 
     /** Conditions and lookups divide the patterns into runs. Each run is ordered again when its input is known. */
-    private Op order(List<Triple> patterns, InputRows input, List<Condition> conditions) {
+    private Op order(List<Triple> patterns, InputRows input, List<Conjunct> conditions) {
         Variables all = variablesOf(patterns);
         List<Triple> remaining = new ArrayList<>(patterns);
-        List<Condition> pending = new ArrayList<>(conditions);
-        IdentityHashMap<Condition, List<ExprFunction2>> equalities = new IdentityHashMap<>();
+        List<Conjunct> pending = new ArrayList<>(conditions);
+        IdentityHashMap<Conjunct, List<ExprFunction2>> equalities = new IdentityHashMap<>();
         pending.forEach(condition -> equalities.put(condition, condition.equalities()));
         long choices = (long) patterns.size()
                 * patterns.size()
                 * equalities.values().stream().mapToInt(list -> 1 + list.size()).sum();
-        Op plan = Condition.filter(Condition.take(pending, test -> test.isSettled(input, all)), OpTable.unit());
+        Op plan = Conjunct.filter(Conjunct.take(pending, test -> test.isSettled(input, all)), OpTable.unit());
         InputRows rows = input;
         InputRows before = input;
         List<Triple> run = new ArrayList<>();
@@ -274,16 +273,16 @@ public final class PatternBlocks {
             InputRows after = before.after(scopes.of(next.pattern));
             if (next.lookup == null) {
                 run.add(next.pattern);
-            } else if (next.lookup.keys().stream().allMatch(Lookup::isIri)) {
+            } else if (next.lookup.keys().stream().allMatch(KeyedPattern::isIri)) {
                 pending.remove(next.source); // the lookup finds nothing else
             }
-            List<Condition> settled = Condition.take(pending, test -> test.isSettled(after, all));
+            List<Conjunct> settled = Conjunct.take(pending, test -> test.isSettled(after, all));
             if (next.lookup != null || !settled.isEmpty()) {
                 plan = sequence(plan, match(run, rows));
                 if (next.lookup != null) {
                     plan = sequence(plan, OpLabel.create(next.lookup, match(List.of(next.pattern), InputRows.NONE)));
                 }
-                plan = Condition.filter(settled, plan);
+                plan = Conjunct.filter(settled, plan);
                 rows = after;
                 run.clear();
             }
@@ -295,8 +294,8 @@ public final class PatternBlocks {
     private Step cheapest(
             List<Triple> patterns,
             InputRows rows,
-            List<Condition> conditions,
-            IdentityHashMap<Condition, List<ExprFunction2>> equalities) {
+            List<Conjunct> conditions,
+            IdentityHashMap<Conjunct, List<ExprFunction2>> equalities) {
         Predicate<Var> isKnown = variable -> scopes.of(variable).overlaps(rows.possible());
         Step best = new Step(patterns.get(0), null, null, Double.POSITIVE_INFINITY);
         for (Triple pattern : patterns) {
@@ -305,13 +304,13 @@ public final class PatternBlocks {
             if (scopes.of(pattern.getObject()).overlaps(rows.joined())) {
                 continue;
             }
-            for (Condition condition : conditions) {
+            for (Conjunct condition : conditions) {
                 for (Node term : List.of(pattern.getSubject(), pattern.getPredicate(), pattern.getObject())) {
                     List<Expr> keys = term instanceof Var variable && !isKnown.test(variable)
-                            ? Lookup.keysOf(equalities.getOrDefault(condition, List.of()), variable, isKnown)
+                            ? KeyedPattern.keysOf(equalities.getOrDefault(condition, List.of()), variable, isKnown)
                             : List.of();
                     if (!keys.isEmpty()) {
-                        Lookup lookup = new Lookup(pattern, (Var) term, keys, order.isForSelector());
+                        KeyedPattern lookup = new KeyedPattern(pattern, (Var) term, keys, order.isForSelector());
                         double found = order.rows(lookup, isKnown);
                         best = found <= best.rows ? new Step(pattern, lookup, condition, found) : best;
                     }
@@ -334,7 +333,7 @@ public final class PatternBlocks {
         }
         return joined.isEmpty()
                 ? new OpBGP(block)
-                : OpLabel.create(new Access.JoinedPatterns(block, joined, order), new OpBGP(block));
+                : OpLabel.create(new PlanOperator.JoinedPatterns(block, joined, order), new OpBGP(block));
     }
 
     /** Returns an operation that runs the second on the rows of the first. */

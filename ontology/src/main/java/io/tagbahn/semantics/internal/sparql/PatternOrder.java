@@ -71,7 +71,7 @@ public final class PatternOrder extends ReorderTransformationSubstitution {
                 item.apply(pattern.getSubject()), item.apply(pattern.getPredicate()), item.apply(pattern.getObject())));
     }
 
-    double rows(Lookup lookup, Predicate<Var> isKnown) {
+    double rows(KeyedPattern lookup, Predicate<Var> isKnown) {
         double rows = 0;
         for (Expr key : lookup.keys()) {
             Node term = key.isVariable() ? key.asVar() : key.getConstant().asNode();

@@ -44,7 +44,7 @@ public final class RowExpressions {
     /** Bounds, folds and meters an expression, as {@link Budget#newContext} does for a query. */
     public Expr prepare(Expr expression, Function<ExprVar, Expr> variables) {
         return switch (expression) {
-            case Watched.Verdict verdict -> meter.transform(verdict);
+            case Monitored.Verdict verdict -> meter.transform(verdict);
             case ExprFunction call -> prepareCall(call, variables);
             case ExprVar variable -> variables.apply(variable);
             default -> meter.transform(expression.getConstant());

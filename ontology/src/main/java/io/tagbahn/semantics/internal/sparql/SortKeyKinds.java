@@ -52,14 +52,13 @@ final class SortKeyKinds {
                     .map(row -> row.provider().toString())
                     .min(Comparator.naturalOrder())
                     .orElseThrow();
-            warnings.add(
-                    aboutRow(
-                            first,
-                            "the sort key " + text + " is " + kind
-                                    + expected.map(usual -> ", where others have " + usual)
-                                            .orElse("")
-                                    + ", so the row is not ranked by value;"
- + " correct the facts, or add a FILTER such as isNumeric"));
+            warnings.add(aboutRow(
+                    first,
+                    "the sort key " + text + " is " + kind
+                            + expected.map(usual -> ", where others have " + usual)
+                                    .orElse("")
+                            + ", so the row is not ranked by value;"
+                            + " correct the facts, or add a FILTER such as isNumeric"));
         }
         if (expected.equals(Optional.of(VERSION))) {
             loneVersion(text, key, groups).ifPresent(warnings::add);

@@ -93,7 +93,8 @@ class ExactOptimizerTest {
             /* ARQ misses a path of length zero at a term that the graph lacks. */
             @Override
             protected QueryIterator execute(OpPath path, QueryIterator input) {
-                return Access.forEach(input, execCxt, row -> Access.follow(path.getTriplePath(), row, execCxt));
+                return PlanOperator.forEach(
+                        input, execCxt, row -> PlanOperator.follow(path.getTriplePath(), row, execCxt));
             }
         });
         try {
@@ -130,7 +131,7 @@ class ExactOptimizerTest {
                 : Transformer.transform(new TransformCopy(), new StringValues(), parsed);
         // A selector also watches its comparisons.
         Op operation = context.isTrue(ARQ.optimization) && query.length() % 2 == 0
-                ? Watched.all(compiled, new SerializationContext(PrefixMapping.Standard))
+                ? Monitored.all(compiled, new SerializationContext(PrefixMapping.Standard))
                 : compiled;
         List<String> rows = new ArrayList<>();
         QueryEngineMain.getFactory()

@@ -13,11 +13,11 @@ import org.apache.jena.query.QueryCancelledException;
 import org.apache.jena.sparql.expr.ExprEvalException;
 import org.junit.jupiter.api.Test;
 
-class PatternsTest {
+class RegularExpressionsTest {
 
     /** Allows a hundred clock reads before the timeout. */
-    private static Patterns patterns() {
-        return new Patterns(new Budget(
+    private static RegularExpressions patterns() {
+        return new RegularExpressions(new Budget(
                 1,
                 new AtomicLong()::incrementAndGet,
                 Duration.ofNanos(100),

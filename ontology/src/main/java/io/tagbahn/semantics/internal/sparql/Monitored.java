@@ -21,18 +21,18 @@ import org.apache.jena.sparql.serializer.SerializationContext;
 import org.apache.jena.sparql.util.ExprUtils;
 
 /**
- * Marks an expression whose comparisons {@link Mismatches} watches. Until then, it has the value of its argument.
+ * Marks an expression whose comparisons {@link Mismatches} monitors. Until then, it has the value of its argument.
  *
- * <p>A watched condition lets a row pass if it has a mismatch, and the {@link Verdict} at the filter's written place
+ * <p>A monitored condition lets a row pass if it has a mismatch, and the {@link Verdict} at the filter's written place
  * decides. So only the rows that meet all other conditions and patterns get a diagnostic, however early the optimizer
  * tests the condition.
  */
-public final class Watched extends ExprFunction1 {
+public final class Monitored extends ExprFunction1 {
 
     private static final int TEXT_CHARS_MAX = 100;
 
     /**
-     * A watched expression of a query. It keeps its identity when the expression is copied.
+     * A monitored expression of a query. It keeps its identity when the expression is copied.
      */
     static final class Site {
         /** The expression as the query has it, so without any bound value. */
@@ -48,8 +48,8 @@ public final class Watched extends ExprFunction1 {
 
     final Site site;
 
-    Watched(Expr expression, Site site) {
-        super(expression, "watched");
+    Monitored(Expr expression, Site site) {
+        super(expression, "monitored");
         this.site = site;
     }
 
@@ -60,7 +60,7 @@ public final class Watched extends ExprFunction1 {
 
     @Override
     public Expr copy(Expr expression) {
-        return new Watched(expression, site);
+        return new Monitored(expression, site);
     }
 
     /** The last condition of a filter, which rejects the rows that have passed only because of a mismatch. */
@@ -76,11 +76,11 @@ public final class Watched extends ExprFunction1 {
             this.isOuter = isOuter;
         }
 
-        /** Returns the verdict on those of some conditions that are watched, if any are. */
+        /** Returns the verdict on those of some conditions that are monitored, if any are. */
         public static Optional<Verdict> of(List<Expr> conditions, boolean isOuter) {
             List<Site> sites = conditions.stream()
-                    .filter(Watched.class::isInstance)
-                    .map(condition -> ((Watched) condition).site)
+                    .filter(Monitored.class::isInstance)
+                    .map(condition -> ((Monitored) condition).site)
                     .toList();
             return sites.isEmpty() ? Optional.empty() : Optional.of(new Verdict(sites, isOuter));
         }
@@ -124,41 +124,41 @@ public final class Watched extends ExprFunction1 {
 
         @Override
         public Op transform(OpFilter filter, Op rows) {
-            return OpFilter.filterDirect(watch(filter.getExprs()), rows);
+            return OpFilter.filterDirect(monitor(filter.getExprs()), rows);
         }
 
         @Override
         public Op transform(OpLeftJoin optional, Op left, Op right) {
             ExprList conditions = optional.getExprs();
-            return OpLeftJoin.createLeftJoin(left, right, conditions == null ? null : watch(conditions));
+            return OpLeftJoin.createLeftJoin(left, right, conditions == null ? null : monitor(conditions));
         }
 
         @Override
         public Op transform(OpExtend bind, Op rows) {
             VarExprList assignments = new VarExprList();
-            bind.getVarExprList().forEachExpr((variable, value) -> assignments.add(variable, watch(value, false)));
+            bind.getVarExprList().forEachExpr((variable, value) -> assignments.add(variable, monitor(value, false)));
             return OpExtend.create(rows, assignments);
         }
 
         /** ARQ's transformer merges nested filters, so some conditions may be marked already. */
-        private ExprList watch(ExprList filter) {
+        private ExprList monitor(ExprList filter) {
             ExprList conditions = new ExprList();
             for (Expr conjunct : ExprList.splitConjunction(filter)) {
                 if (!(conjunct instanceof Verdict)) {
-                    conditions.add(conjunct instanceof Watched ? conjunct : watch(conjunct, true));
+                    conditions.add(conjunct instanceof Monitored ? conjunct : monitor(conjunct, true));
                 }
             }
             Verdict.of(conditions.getList(), /* isOuter= */ false).ifPresent(conditions::add);
             return conditions;
         }
 
-        private Expr watch(Expr expression, boolean isCondition) {
+        private Expr monitor(Expr expression, boolean isCondition) {
             boolean hasExists = hasExists(expression);
             if (!hasExists && !Expressions.contains(expression, Mismatches::isComparison)) {
                 return expression;
             }
             String text = hasExists ? "with EXISTS" : format(expression, names);
-            return new Watched(expression, new Site(text, isCondition));
+            return new Monitored(expression, new Site(text, isCondition));
         }
     }
 }

@@ -12,7 +12,7 @@ import org.apache.jena.sparql.expr.ExprEvalException;
  * Compiles and caches the regular expressions of one query. Rejects patterns that could run for long without reading
  * the input.
  */
-public final class Patterns {
+public final class RegularExpressions {
 
     private static final int PATTERN_CHARS_MAX = 1_000;
     /** Limit on the product of all counted quantifiers, because nested ones can loop without reading a character. */
@@ -25,7 +25,7 @@ public final class Patterns {
     private final Budget budget;
     private final Map<String, Pattern> compiled = new HashMap<>();
 
-    Patterns(Budget budget) {
+    RegularExpressions(Budget budget) {
         this.budget = budget;
     }
 

@@ -36,7 +36,7 @@ import org.apache.jena.util.iterator.WrappedIterator;
  * @param keys constants, or variables of the input
  * @param isForSelector whether a string also equals the number that it spells
  */
-record Lookup(Triple pattern, Var variable, List<Expr> keys, boolean isForSelector) implements Access {
+record KeyedPattern(Triple pattern, Var variable, List<Expr> keys, boolean isForSelector) implements PlanOperator {
 
     /**
      * Returns what a condition compares a variable with, or nothing unless each of those is an IRI, a string or a known
@@ -76,7 +76,7 @@ record Lookup(Triple pattern, Var variable, List<Expr> keys, boolean isForSelect
     @Override
     public QueryIterator execute(Op labeled, QueryIterator input, ExecutionContext execution) {
         Graph graph = execution.getActiveGraph();
-        return Access.forEach(input, execution, row -> {
+        return PlanOperator.forEach(input, execution, row -> {
             Graph searched =
                     termsFor(row, execution).map(terms -> having(terms, graph)).orElse(graph);
             return QueryIterPlainWrapper.create(

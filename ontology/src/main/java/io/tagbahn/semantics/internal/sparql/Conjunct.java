@@ -17,7 +17,7 @@ import org.apache.jena.sparql.expr.ExprFunction2;
 import org.apache.jena.sparql.expr.ExprList;
 
 /** One conjunct of a filter, on its way to the earliest place at which it can be tested. */
-record Condition(Expr expression, Reads reads) {
+record Conjunct(Expr expression, Reads reads) {
 
     /** Returns whether the result is the same before and after some variables may get values. */
     boolean isSettled(InputRows rows, Variables later) {
@@ -25,14 +25,14 @@ record Condition(Expr expression, Reads reads) {
     }
 
     /** Removes the conditions that meet a test from a list, and returns them. */
-    static List<Condition> take(List<Condition> conditions, Predicate<Condition> test) {
-        List<Condition> taken = new ArrayList<>();
+    static List<Conjunct> take(List<Conjunct> conditions, Predicate<Conjunct> test) {
+        List<Conjunct> taken = new ArrayList<>();
         conditions.removeIf(condition -> test.test(condition) && taken.add(condition));
         return taken;
     }
 
     /** Never puts one filter directly on another, because ARQ's transformer would then modify the inner one. */
-    static Op filter(List<Condition> conditions, Op rows) {
+    static Op filter(List<Conjunct> conditions, Op rows) {
         if (conditions.isEmpty()) {
             return rows;
         }
@@ -44,7 +44,7 @@ record Condition(Expr expression, Reads reads) {
     /** Returns the equalities of which one must hold, or nothing if the condition can also hold in another way. */
     List<ExprFunction2> equalities() {
         List<ExprFunction2> equalities = new ArrayList<>();
-        return collect(expression instanceof Watched mark ? mark.getArg() : expression, equalities)
+        return collect(expression instanceof Monitored mark ? mark.getArg() : expression, equalities)
                 ? equalities
                 : List.of();
     }

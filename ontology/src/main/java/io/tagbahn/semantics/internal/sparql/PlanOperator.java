@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * A physical operator that ARQ lacks. It is attached to a part of the plan as its label, and {@link BoundedExecutor}
  * runs it. It keeps no results, so a plan can run many times.
  */
-sealed interface Access permits Access.JoinedPatterns, Access.JoinedPath, Access.Subquery, Lookup {
+sealed interface PlanOperator
+        permits PlanOperator.JoinedPatterns, PlanOperator.JoinedPath, PlanOperator.Subquery, KeyedPattern {
 
     QueryIterator execute(Op labeled, QueryIterator input, ExecutionContext execution);
 
@@ -77,7 +78,7 @@ sealed interface Access permits Access.JoinedPatterns, Access.JoinedPath, Access
     }
 
     /** Patterns on the right side of a join, which must have exactly the terms of the left side as these objects. */
-    record JoinedPatterns(BasicPattern patterns, Set<Node> objects, PatternOrder order) implements Access {
+    record JoinedPatterns(BasicPattern patterns, Set<Node> objects, PatternOrder order) implements PlanOperator {
 
         @Override
         public QueryIterator execute(Op labeled, QueryIterator input, ExecutionContext execution) {
@@ -112,7 +113,7 @@ sealed interface Access permits Access.JoinedPatterns, Access.JoinedPath, Access
     }
 
     /** A path on the right side of a join, from which these ends may have values. */
-    record JoinedPath(TriplePath path, List<Var> ends) implements Access {
+    record JoinedPath(TriplePath path, List<Var> ends) implements PlanOperator {
 
         @Override
         public QueryIterator execute(Op labeled, QueryIterator input, ExecutionContext execution) {
@@ -139,7 +140,7 @@ sealed interface Access permits Access.JoinedPatterns, Access.JoinedPath, Access
     }
 
     /** A subquery that runs for each input row, and sees only these of its variables. */
-    record Subquery(List<Var> shared) implements Access {
+    record Subquery(List<Var> shared) implements PlanOperator {
 
         @Override
         public QueryIterator execute(Op labeled, QueryIterator input, ExecutionContext execution) {

@@ -41,7 +41,7 @@ import org.apache.jena.sparql.path.Path;
  * within one negation about it. A rival that the negation itself introduces is <em>foreign</em>, and its values must
  * exclude nobody.
  */
-final class Ownership {
+final class VariableOwners {
 
     /** @param isForward whether the pattern only follows its predicates from subject to object */
     record Edge(TriplePath pattern, List<Node> predicates, boolean isForward) {}
@@ -56,17 +56,17 @@ final class Ownership {
     private final Map<Var, Expr> computed = new HashMap<>();
     private final Set<Var> unbound = new HashSet<>();
 
-    private Ownership(boolean isNegated) {
+    private VariableOwners(boolean isNegated) {
         this.isNegated = isNegated;
     }
 
-    static Ownership of(Op group) {
-        return new Ownership(/* isNegated= */ false).enter(group, /* negates= */ false);
+    static VariableOwners of(Op group) {
+        return new VariableOwners(/* isNegated= */ false).enter(group, /* negates= */ false);
     }
 
     /** Returns the ownership of a group within this one. */
-    Ownership enter(Op group, boolean negates) {
-        Ownership inner = new Ownership(isNegated != negates);
+    VariableOwners enter(Op group, boolean negates) {
+        VariableOwners inner = new VariableOwners(isNegated != negates);
         inner.introduced.putAll(introduced);
         inner.edges.addAll(edges);
         inner.listed.putAll(listed);
@@ -138,7 +138,7 @@ final class Ownership {
             case OpBGP patterns ->
                 patterns.getPattern().getList().stream()
                         .map(TriplePath::new)
-                        .map(Ownership::edgeOf)
+                        .map(VariableOwners::edgeOf)
                         .toList();
             case OpPath path -> List.of(edgeOf(path.getTriplePath()));
             case OpSequence parts ->
