@@ -183,7 +183,7 @@ public final class RowOrder {
 
     /** Returns the distinct providers of some of the sorted rows, each with its first row. */
     public static Map<Node, FirstRow> ranks(List<Group> sorted, Predicate<Row> isWanted) {
-        Map<Node, FirstRow> ranks = new LinkedHashMap<>();
+        Map<Node, FirstRow> ranks = LinkedHashMap.newLinkedHashMap(sorted.size());
         int rank = 0;
         for (Group group : sorted) {
             boolean hasRows = false;
