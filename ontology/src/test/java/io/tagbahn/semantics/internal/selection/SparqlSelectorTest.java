@@ -94,12 +94,13 @@ class SparqlSelectorTest {
                 new AtomicLong()::incrementAndGet,
                 Duration.ofNanos(1_000),
                 () -> new InvalidArgument("query", "too slow"));
-        return TagIndex.of(conclusions.closure(), TAGS)
+        TagIndex index = TagIndex.of(conclusions.closure(), TAGS)
                 .with(List.of(new Iri(NS + "tagged")), List.of())
-                .withNames("invoices"::equals)
-                .select(
-                        conclusions.graph().orElseThrow().select(selector.requireComplete(), budget),
-                        Integer.MAX_VALUE);
+                .withNames("invoices"::equals);
+        Providers providers = conclusions.graph().orElseThrow().select(selector.requireComplete(), budget);
+        MatchResult found = index.select(providers, Integer.MAX_VALUE);
+        List<String> diagnostics = index.diagnose(providers, !found.matches().isEmpty());
+        return new MatchResult(found.matches(), diagnostics, found.nearMisses(), found.serviceNames());
     }
 
     private static String names(SparqlSelector selector) {
