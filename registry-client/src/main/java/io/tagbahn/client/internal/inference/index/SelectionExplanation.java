@@ -15,33 +15,28 @@ import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Statement;
+import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.semantics.internal.axioms.TagTriples;
 import io.tagbahn.semantics.internal.closure.TermClosure;
-import io.tagbahn.semantics.internal.query.ProviderQuery;
 import io.tagbahn.semantics.internal.ranking.FactHosts;
+import io.tagbahn.semantics.internal.ranking.HostExplanation;
 import io.tagbahn.semantics.internal.ranking.ProviderRanking;
 import io.tagbahn.semantics.internal.ranking.ProviderTags;
 import io.tagbahn.semantics.internal.ranking.RankedProvider;
-import io.tagbahn.semantics.internal.reasoning.ProviderFacts;
 import io.tagbahn.semantics.internal.rules.PredicateSet;
 import io.tagbahn.semantics.internal.selection.FactGraph;
 import io.tagbahn.semantics.internal.selection.Rejections;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Says why inference in the client selects some hosts, or does not. Each of its three steps runs on the thread of the
@@ -127,7 +122,6 @@ final class SelectionExplanation {
         tags.runs().failure().ifPresent(failure -> {
             throw failure;
         });
-        rejections.flatMap(Rejections::lastCondition).ifPresent(last -> lines.add("no provider is left after " + last));
         Set<InstanceId> matching = query instanceof MatchQuery match
                 ? SemanticAnswers.ids(Matches.amongRecords(hosts, match, closure()))
                 : matched.keySet();
@@ -136,21 +130,10 @@ final class SelectionExplanation {
                 .orElse(Map.of());
         Optional<ReasonerRuns.Graph> graph = tags.runs().graph();
         PredicateSet queried = graph.map(ReasonerRuns.Graph::queried).orElse(PredicateSet.ALL);
-        hosts.stream()
-                .sorted(Comparator.comparing(host -> host.instance().id()))
-                .collect(
-                        Collectors.groupingBy(host -> Set.copyOf(host.tags()), LinkedHashMap::new, Collectors.toList()))
-                .forEach((entries, replicas) -> {
-                    replicas.forEach(host ->
-                            lines.add(host.instance().id() + " " + verdict(host.instance(), matching, rejected)));
-                    ProviderFacts.of(
-                                    replicas.getFirst().instance().serviceName(),
-                                    Matches.parse(entries),
-                                    closure(),
-                                    graph.map(ReasonerRuns.Graph::facts),
-                                    queried)
-                            .forEach(fact -> lines.add("  " + fact));
-                });
+        Map<Instance, List<Tag>> tagsByHost = new HashMap<>();
+        hosts.forEach(host -> tagsByHost.put(host.instance(), Matches.parse(host.tags())));
+        lines.addAll(new HostExplanation(query, selected, matching, matched, ranking, rejections, rejected)
+                .lines(tagsByHost, closure(), graph.map(ReasonerRuns.Graph::facts), queried));
         if (!queried.isAll() && !hosts.isEmpty()) {
             lines.add("the reasoner has no room for all facts, so those that other hosts state about these providers"
                     + " may be missing");
@@ -160,79 +143,5 @@ final class SelectionExplanation {
 
     private TermClosure closure() {
         return tags.index().orElseThrow().closure();
-    }
-
-    private String verdict(Instance host, Set<InstanceId> matching, Map<InstanceId, RankedProvider> rejected) {
-        if (selected.contains(host.id())) {
-            return "is selected"
-                    + providerOf(host, ProviderRanking::selected)
-                            .map(this::tiesOf)
-                            .orElse("");
-        } else if (!host.canTakeCalls()) {
-            return "is not selected, and cannot take calls: its "
-                    + (host.status() == InstanceStatus.UP ? "weight is 0" : "status is " + host.status());
-        } else if (matching.contains(host.id())) {
-            return "matches"
-                    + Optional.ofNullable(matched.get(host.id()))
-                            .map(this::rankAndRow)
-                            .orElse("")
-                    + ", but other providers fill the limit"
-                    + providerOf(host, ProviderRanking::backups)
-                            .map(this::asBackup)
-                            .orElse("");
-        }
-        RankedProvider provider = rejected.get(host.id());
-        return rejections
-                .map(all -> provider == null ? all.ofOthers() : all.reasons().get(provider.rank()))
-                .map(reason -> "fails " + reason.condition() + withValues(reason.values()))
-                .orElse("does not match");
-    }
-
-    private String rankAndRow(RankedProvider provider) {
-        ProviderQuery compiled = ((SparqlSelector) query).query();
-        Map<String, List<String>> row = new LinkedHashMap<>();
-        provider.offers()
-                .getFirst()
-                .row()
-                .get()
-                .forEach(
-                        (variable, term) -> row.put("?" + variable, List.of(compiled.format(TagTriples.nodeOf(term)))));
-        row.remove("?provider");
-        return " at rank " + (provider.rank() + 1) + withValues(row);
-    }
-
-    private static String withValues(Map<String, List<String>> values) {
-        return values.isEmpty()
-                ? ""
-                : values.entrySet().stream()
-                        .map(each -> each.getKey() + " = " + String.join(", ", each.getValue()))
-                        .collect(Collectors.joining(" and ", " with ", ""));
-    }
-
-    private Optional<RankedProvider> providerOf(Instance host, Function<ProviderRanking, List<RankedProvider>> part) {
-        return ranking.map(part).orElse(List.of()).stream()
-                .filter(provider ->
-                        provider.hosts().stream().anyMatch(each -> each.id().equals(host.id())))
-                .findFirst();
-    }
-
-    private String tiesOf(RankedProvider provider) {
-        int versions = provider.versions();
-        return selectedTie(provider).map(other -> ", and ties with " + other).orElse("")
-                + (versions > 1 ? "; " + versions + " versions of its provider tie and share the calls" : "");
-    }
-
-    private String asBackup(RankedProvider provider) {
-        return "; it is backup " + (ranking.orElseThrow().backups().indexOf(provider) + 1)
-                + selectedTie(provider)
-                        .map(other -> ", and ties with " + other + ", so --with-ties would select it")
-                        .orElse("");
-    }
-
-    private Optional<String> selectedTie(RankedProvider provider) {
-        return ranking.orElseThrow().selected().stream()
-                .filter(other -> other.rank() == provider.rank() && !other.equals(provider))
-                .map(RankedProvider::name)
-                .findFirst();
     }
 }
