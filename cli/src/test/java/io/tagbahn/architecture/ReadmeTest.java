@@ -41,7 +41,7 @@ final class ReadmeTest {
     @Test
     void recipeForTestingASelectorIsFromTheExample() throws IOException {
         assertThat(blocks(README.resolveSibling("docs/reference/selectors.md"), "java"))
-                .filteredOn(block -> block.contains("tagbahn.client()"))
+                .filteredOn(block -> block.contains("SelectorTrial"))
                 .singleElement()
                 .satisfies(ReadmeTest::assertInExample);
     }

@@ -60,7 +60,7 @@ import java.util.concurrent.CompletionStage;
 public final class SemanticIndex {
 
     /** In effect no limit, because each call has a deadline and the reasoner has its own limits. */
-    private static final Duration LOADING_MAX = Duration.ofDays(365);
+    static final Duration LOADING_MAX = Duration.ofDays(365);
 
     private final ClientRuntime client;
     private final OntologySource ontologies;

@@ -307,14 +307,12 @@ class DocumentedExamplesTest {
     @Test
     void inferWithoutANode() {
         Path shop = Path.of("..", "examples", "shop");
-        // [infer]
         Ontology ontology = new OntologyReader().read(shop.resolve("shop.ttl")).ontology();
         Description acme = Description.read(shop.resolve("acme.ttl"));
         Model model = Reasoning.rdfs().infer(List.of(ontology), List.of(acme));
 
         boolean isPayment = model.getResource(acme.provider().value())
                 .hasProperty(RDF.type, model.getResource("https://shop.example/ns#payment"));
-        // [end]
         assertThat(isPayment).isTrue();
     }
 
@@ -395,7 +393,7 @@ class DocumentedExamplesTest {
                 examples++;
             }
         }
-        assertThat(examples).isEqualTo(16);
+        assertThat(examples).isEqualTo(15);
     }
 
     private static String withoutIndent(String text) {

@@ -12,6 +12,7 @@ import io.tagbahn.cli.terms.TagArgument;
 import io.tagbahn.cli.terms.TermExpander;
 import io.tagbahn.cli.terms.TermOptions;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.SelectorTrial;
 import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.client.ServicePeers;
 import io.tagbahn.model.Availability;
@@ -27,6 +28,7 @@ import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPeers;
+import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.Lookup;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
@@ -67,6 +69,8 @@ import picocli.CommandLine.Parameters;
             "  tagbahn discover --concept payment --explain",
             "  tagbahn discover --concept payment --why cards",
             "  tagbahn discover --sparql cheapest.rq --bind currency=:EUR",
+            "  tagbahn discover --sparql cheapest.rq --bind currency=:EUR \\",
+            "      --ontology taxonomy.yaml --description acme.ttl",
             "  tagbahn discover --concept :euro-payment --reasoner owl \\",
             "      --prefix =https://shop.example/ns#"
         })
@@ -179,6 +183,9 @@ public final class DiscoverCommand implements Callable<Integer> {
     @Mixin
     private SparqlOptions sparql = new SparqlOptions();
 
+    @Mixin
+    private TrialOptions tried = new TrialOptions();
+
     @Option(names = "--explain", description = "Show the axioms that make each tag match.")
     private boolean explain;
 
@@ -199,6 +206,9 @@ public final class DiscoverCommand implements Callable<Integer> {
     public Integer call() {
         if (sparql.isGiven()) {
             return runSelector(sparql.selector());
+        }
+        if (tried.isGiven()) {
+            throw new UsageError("--description and --provider need --sparql");
         }
         if (queryOptions.isGiven()) {
             return runQuery();
@@ -269,14 +279,57 @@ public final class DiscoverCommand implements Callable<Integer> {
         Optional<Locality> here = RegisterCommand.unlessBlank(near).map(DiscoverCommand::place);
         List<Ontology> documents = readOntologies();
         Reasoning reasoning = reasoner.forSelector();
+        Map<String, Description> descriptions = tried.read(environment);
+        if (!descriptions.isEmpty() && !documents.isEmpty() && !namesRegistry()) {
+            if (registry.hasOtherOptions() || scope.isGiven() || near != null) {
+                throw new UsageError("without a registry, only the files are read: add --registry, or remove --near"
+                        + " and the options for the connection, such as --namespace");
+            }
+            SelectorTrial trial = runTrial(selector, documents, descriptions, reasoning, Optional.empty());
+            why.requireFileOf(trial);
+            DiscoveryReport found = SemanticReport.ofSelection(trial::answer);
+            return printSelection(found, why.explain(trial, found, terms), terms);
+        }
         try (RegistryClient client = scope.connect(registry, environment)) {
+            if (!descriptions.isEmpty()) {
+                SelectorTrial trial = runTrial(selector, documents, descriptions, reasoning, Optional.of(client));
+                DiscoveryReport found = ordered(SemanticReport.ofSelection(trial::answer), client, here);
+                return printSelection(found, why.explain(trial, found, terms), terms);
+            }
             SemanticIndex index =
                     localIndex(client, documents, Optional.of(reasoning)).orElseThrow();
-            DiscoveryReport found = ordered(SemanticReport.of(index, selector), client, here);
-            Optional<String> hint = Optional.of("--why SERVICE says which condition a service fails")
-                    .filter(text -> found.count() == 0 && !why.isGiven());
-            return print(found, why.explain(client, index, selector, found, terms), hint, terms);
+            DiscoveryReport found = ordered(SemanticReport.ofSelection(() -> index.select(selector)), client, here);
+            return printSelection(found, why.explain(client, index, selector, found, terms), terms);
         }
+    }
+
+    private boolean namesRegistry() {
+        return registry.namesNodes()
+                || environment.variable(RegistryOptions.VARIABLE).isPresent();
+    }
+
+    private SelectorTrial runTrial(
+            SparqlSelector selector,
+            List<Ontology> documents,
+            Map<String, Description> descriptions,
+            Reasoning reasoning,
+            Optional<RegistryClient> client) {
+        try {
+            SelectorTrial trial = SelectorTrial.list(selector, documents, descriptions, reasoning, client);
+            trial.warnings().forEach(environment::printWarning);
+            return trial;
+        } catch (InvalidArgument e) {
+            throw ReasonerOptions.atOption(e);
+        }
+    }
+
+    private int printSelection(DiscoveryReport found, List<String> explanation, TermExpander terms) {
+        Optional<String> hint = Optional.of(
+                        tried.isGiven()
+                                ? "--why FILE says which condition a description fails"
+                                : "--why SERVICE says which condition a service fails")
+                .filter(_ -> found.count() == 0 && !why.isGiven());
+        return print(found, explanation, hint, terms);
     }
 
     private List<Lookup> lookups(List<Tag> exact, List<MatchQuery> queries) {

@@ -8,6 +8,7 @@ import io.tagbahn.cli.console.Output;
 import io.tagbahn.cli.console.Table;
 import io.tagbahn.cli.terms.TermExpander;
 import io.tagbahn.client.ProviderRow;
+import io.tagbahn.client.SelectorTrial;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Degree;
 import io.tagbahn.model.Instance;
@@ -224,8 +225,9 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
         });
         List<List<String>> rows = new ArrayList<>();
         for (Instance instance : found.instances()) {
+            boolean isRegistered = !instance.host().toString().equals(SelectorTrial.UNREGISTERED);
             rows.add(List.of(
-                    "  " + instance.address(),
+                    "  " + (isRegistered ? instance.address() : "(not registered)"),
                     instance.id().value(),
                     (instance.locality().zone().map(zone -> "zone " + zone).orElse("") + weightNote(instance)).strip(),
                     instance.namespace().equals(requested) ? "" : "namespace " + instance.namespace()));

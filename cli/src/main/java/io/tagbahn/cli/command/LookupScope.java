@@ -26,6 +26,11 @@ final class LookupScope {
     @Option(names = "--no-fallback", description = "Do not look in the namespace's fallbacks.")
     private boolean noFallback;
 
+    /** Returns true if one of these options is on the command line. */
+    boolean isGiven() {
+        return noFallback || namespace.isGiven();
+    }
+
     RegistryClient connect(RegistryOptions registry, Environment environment) {
         return connect(registry, environment, CallerKind.PERSON);
     }

@@ -9,7 +9,6 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.Match;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.SparqlSelector;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -25,9 +24,9 @@ final class SemanticReport {
     }
 
     /** Lists the tags in the query's order, without a distance. */
-    static DiscoveryReport of(SemanticIndex index, SparqlSelector selector) {
+    static DiscoveryReport ofSelection(Supplier<SemanticAnswer> selection) {
         try {
-            SemanticAnswer answer = index.select(selector);
+            SemanticAnswer answer = selection.get();
             return new DiscoveryReport(
                     answer.matches().stream()
                             .map(match -> Found.exactly(match.tag(), match.instances(), match.row()))

@@ -5,12 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.tagbahn.client.ProviderRow;
-import io.tagbahn.client.SemanticAnswer;
-import io.tagbahn.client.SemanticIndex;
+import io.tagbahn.client.SelectorTrial;
 import io.tagbahn.client.calls.HttpCaller;
 import io.tagbahn.client.calls.NoHosts;
 import io.tagbahn.junit.TagbahnExtension;
-import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.Description;
+import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.semantics.SparqlSelector;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,14 +49,18 @@ class CheckoutTest {
         globex.stop();
     }
 
+    /** This test needs no node. */
     @Test
-    void querySelectsTheCheapestProviderOfEachCurrency() {
-        Reasoning reasoning = Reasoning.rdfs().withTags();
-        SemanticIndex index = SemanticIndex.over(tagbahn.client(), reasoning);
-        SparqlSelector cheapest = SparqlSelector.read(QUERY);
+    void querySelectsTheCheapestProvider() {
+        Ontology taxonomy = new OntologyReader().read(Path.of("taxonomy.yaml")).ontology();
+        List<Description> providers =
+                List.of(Description.read(Path.of("acme.ttl")), Description.read(Path.of("globex.ttl")));
+        SparqlSelector inEuros = SparqlSelector.read(QUERY).withTurtle("currency", ":EUR");
 
-        assertEquals(List.of("acme"), services(index.select(cheapest.withTurtle("currency", ":EUR"))));
-        assertEquals(List.of("globex"), services(index.select(cheapest.withTurtle("currency", ":USD"))));
+        SelectorTrial trial = SelectorTrial.run(inEuros, List.of(taxonomy), providers);
+        assertEquals("0.25", trial.selected().getFirst().text("fee").orElseThrow());
+        // A misspelt term in the query shows up here.
+        assertEquals(List.of(), trial.diagnostics());
     }
 
     @Test
@@ -88,13 +93,5 @@ class CheckoutTest {
     void currencyThatNobodyTakesIsRefused() {
         assertThrows(NoHosts.class, () -> checkout.pay("JPY"));
         assertThrows(NoHosts.class, () -> checkout.pay("EUR;USD"));
-    }
-
-    private static List<String> services(SemanticAnswer answer) {
-        // A misspelt term in the query shows up here.
-        assertEquals(List.of(), answer.diagnostics());
-        return answer.instances().stream()
-                .map(instance -> instance.serviceName().toString())
-                .toList();
     }
 }

@@ -42,6 +42,11 @@ public final class DescriptionText {
      * @param description the provider's generated IRI, which also names the graph
      */
     public static String trig(String description, Collection<String> tags) {
+        return new DescriptionWriter(statements(tagsOf(description, tags)), Map.of(), Optional.of(description)).write();
+    }
+
+    /** Returns those of an instance's tags that belong to the description with this generated IRI. */
+    public static List<String> tagsOf(String description, Collection<String> tags) {
         List<String> owned = tags.stream()
                 .filter(tag -> OwnedIri.subjectOf(tag)
                         .filter(subject -> subject.description().equals(description))
@@ -54,8 +59,7 @@ public final class DescriptionText {
         List<String> shared = NamedParts.ownAmong(
                         description, owned, parts.connectedTo(description, owned, tags.size()))
                 .orElseGet(() -> parts.all(description));
-        List<String> all = Stream.concat(owned.stream(), shared.stream()).toList();
-        return new DescriptionWriter(statements(all), Map.of(), Optional.of(description)).write();
+        return Stream.concat(owned.stream(), shared.stream()).toList();
     }
 
     private static List<Statement> statements(Collection<String> tags) {

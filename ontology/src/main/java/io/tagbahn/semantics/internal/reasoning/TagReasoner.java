@@ -101,6 +101,10 @@ public final class TagReasoner implements Premises {
         return new TagReasoner(this, predicates);
     }
 
+    public List<Ontology> ontologies() {
+        return ontologies;
+    }
+
     /** Returns the argument of {@link #querying}. */
     public PredicateSet queried() {
         return queried;

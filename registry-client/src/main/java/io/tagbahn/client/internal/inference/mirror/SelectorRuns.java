@@ -150,7 +150,7 @@ public final class SelectorRuns {
     }
 
     /** Jena's messages quote their input, so they are left out if that may be a bound value. */
-    private static InvalidArgument asInvalidQuery(SparqlSelector selector, Throwable cause) {
+    public static InvalidArgument asInvalidQuery(SparqlSelector selector, Throwable cause) {
         if (cause instanceof InvalidArgument invalid) {
             return invalid;
         }
