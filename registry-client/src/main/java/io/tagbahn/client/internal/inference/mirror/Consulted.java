@@ -6,15 +6,10 @@ import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.internal.local.PersistentMap;
 import io.tagbahn.semantics.internal.matching.TagIndex;
-import io.tagbahn.semantics.internal.selection.HostGroup;
+import io.tagbahn.semantics.internal.ranking.SelectionReports;
 import io.tagbahn.semantics.internal.selection.Providers;
 import io.tagbahn.semantics.internal.selection.SelectionReport;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.IntStream;
 
 /**
  * What an answer has found in one namespace before any limit, for {@code QueryReports}.
@@ -30,43 +25,24 @@ public record Consulted(NamespaceTags source, Providers providers, int tagsMax, 
         this(source, Providers.NONE, matches.tagsMax(), source.runs().descriptions());
     }
 
-    /**
-     * Returns the matching tags. Those that the answer has passed over come last, because they have no host to call.
-     * Thread-safe.
-     */
-    public List<String> tags(HostQuery query, Set<String> called) {
-        List<String> tags = new ArrayList<>();
-        matches(query).forEach(match -> tags.add(match.tag()));
-        int passed = IntStream.range(0, tags.size())
-                .filter(i -> called.contains(tags.get(i)))
-                .max()
-                .orElse(0);
-        Collections.rotate(tags, -passed);
-        return tags;
+    /** Returns what a report of the answer needs. Thread-safe. */
+    public SelectionReports.Searched forReport(HostQuery query) {
+        return new SelectionReports.Searched(() -> matches(query), providers, judged, this::hasTerm);
     }
 
-    /** Returns whether an IRI is a tag of the namespace, or a term of one. Thread-safe. */
-    public boolean hasTerm(String iri) {
+    private boolean hasTerm(String iri) {
         return source.runs().factTerms().contains(iri) || source.entries().contains(iri);
+    }
+
+    private static MatchQuery plain(MatchQuery match) {
+        return new MatchQuery(match.pattern(), match.mode(), match.subjects(), false, MatchQuery.LIMIT_DEFAULT);
     }
 
     private List<Match> matches(HostQuery query) {
         int count = (int) Math.min(Integer.MAX_VALUE, (long) tagsMax + SelectionReport.ENTRIES_MAX);
         TagIndex index = source.index().orElseThrow();
         return query instanceof MatchQuery match
-                ? Matches.of(index, match, count).result().matches()
+                ? Matches.of(index, plain(match), count).result().matches()
                 : index.select(providers, count).matches();
-    }
-
-    /** Adds the entries of a report that stand for each tag, if only some hosts of a tag qualify. Thread-safe. */
-    public void addEntries(HostQuery query, Map<String, List<String>> entriesByTag) {
-        if (!providers.groups().isEmpty()) {
-            for (Match match : matches(query)) {
-                HostGroup group = providers.groups().get(match.distance() - 1);
-                entriesByTag
-                        .computeIfAbsent(match.tag(), first -> new ArrayList<>())
-                        .add(group == null ? match.tag() : group.condition().entryFor(match.tag()));
-            }
-        }
     }
 }
