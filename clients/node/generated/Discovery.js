@@ -2780,12 +2780,12 @@ const Discovery_findWithdrawn_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3478 = input.readListBegin();
-          const _size477 = _rtmp3478.size || 0;
-          for (let _i479 = 0; _i479 < _size477; ++_i479) {
-            let elem480 = null;
-            elem480 = input.readString();
-            this.success.push(elem480);
+          const _rtmp3512 = input.readListBegin();
+          const _size511 = _rtmp3512.size || 0;
+          for (let _i513 = 0; _i513 < _size511; ++_i513) {
+            let elem514 = null;
+            elem514 = input.readString();
+            this.success.push(elem514);
           }
           input.readListEnd();
         } else {
@@ -2838,10 +2838,10 @@ const Discovery_findWithdrawn_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter481 in this.success) {
-        if (this.success.hasOwnProperty(iter481)) {
-          iter481 = this.success[iter481];
-          output.writeString(iter481);
+      for (let iter515 in this.success) {
+        if (this.success.hasOwnProperty(iter515)) {
+          iter515 = this.success[iter515];
+          output.writeString(iter515);
         }
       }
       output.writeListEnd();
@@ -3628,6 +3628,195 @@ const Discovery_query_result = class {
   }
 
 };
+const Discovery_select_args = class {
+  constructor(args) {
+    this.query = null;
+    if (args) {
+      if (args.query !== undefined && args.query !== null) {
+        this.query = new ttypes.SelectQuery(args.query);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field query is unset!');
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.query = new ttypes.SelectQuery();
+          this.query[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 0:
+          input.skip(ftype);
+          break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_select_args');
+    if (this.query !== null && this.query !== undefined) {
+      output.writeFieldBegin('query', Thrift.Type.STRUCT, 1);
+      this.query[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const Discovery_select_result = class {
+  constructor(args) {
+    this.success = null;
+    this.invalidArgument = null;
+    this.notReady = null;
+    this.overloaded = null;
+    this.unauthorized = null;
+    if (args instanceof ttypes.InvalidArgument) {
+        this.invalidArgument = args;
+        return;
+    }
+    if (args instanceof ttypes.NotReady) {
+        this.notReady = args;
+        return;
+    }
+    if (args instanceof ttypes.Overloaded) {
+        this.overloaded = args;
+        return;
+    }
+    if (args instanceof ttypes.Unauthorized) {
+        this.unauthorized = args;
+        return;
+    }
+    if (args) {
+      if (args.success !== undefined && args.success !== null) {
+        this.success = new ttypes.SelectResult(args.success);
+      }
+      if (args.invalidArgument !== undefined && args.invalidArgument !== null) {
+        this.invalidArgument = args.invalidArgument;
+      }
+      if (args.notReady !== undefined && args.notReady !== null) {
+        this.notReady = args.notReady;
+      }
+      if (args.overloaded !== undefined && args.overloaded !== null) {
+        this.overloaded = args.overloaded;
+      }
+      if (args.unauthorized !== undefined && args.unauthorized !== null) {
+        this.unauthorized = args.unauthorized;
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 0:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.success = new ttypes.SelectResult();
+          this.success[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.invalidArgument = new ttypes.InvalidArgument();
+          this.invalidArgument[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.notReady = new ttypes.NotReady();
+          this.notReady[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.overloaded = new ttypes.Overloaded();
+          this.overloaded[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 5:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.unauthorized = new ttypes.Unauthorized();
+          this.unauthorized[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_select_result');
+    if (this.success !== null && this.success !== undefined) {
+      output.writeFieldBegin('success', Thrift.Type.STRUCT, 0);
+      this.success[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
+      output.writeFieldBegin('invalidArgument', Thrift.Type.STRUCT, 2);
+      this.invalidArgument[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.notReady !== null && this.notReady !== undefined) {
+      output.writeFieldBegin('notReady', Thrift.Type.STRUCT, 3);
+      this.notReady[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.overloaded !== null && this.overloaded !== undefined) {
+      output.writeFieldBegin('overloaded', Thrift.Type.STRUCT, 4);
+      this.overloaded[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.unauthorized !== null && this.unauthorized !== undefined) {
+      output.writeFieldBegin('unauthorized', Thrift.Type.STRUCT, 5);
+      this.unauthorized[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
 const Discovery_explain_args = class {
   constructor(args) {
     this.query = null;
@@ -3738,12 +3927,12 @@ const Discovery_explain_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3483 = input.readListBegin();
-          const _size482 = _rtmp3483.size || 0;
-          for (let _i484 = 0; _i484 < _size482; ++_i484) {
-            let elem485 = null;
-            elem485 = input.readString();
-            this.success.push(elem485);
+          const _rtmp3517 = input.readListBegin();
+          const _size516 = _rtmp3517.size || 0;
+          for (let _i518 = 0; _i518 < _size516; ++_i518) {
+            let elem519 = null;
+            elem519 = input.readString();
+            this.success.push(elem519);
           }
           input.readListEnd();
         } else {
@@ -3796,10 +3985,10 @@ const Discovery_explain_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter486 in this.success) {
-        if (this.success.hasOwnProperty(iter486)) {
-          iter486 = this.success[iter486];
-          output.writeString(iter486);
+      for (let iter520 in this.success) {
+        if (this.success.hasOwnProperty(iter520)) {
+          iter520 = this.success[iter520];
+          output.writeString(iter520);
         }
       }
       output.writeListEnd();
@@ -4716,13 +4905,13 @@ const Discovery_listOntologies_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3488 = input.readListBegin();
-          const _size487 = _rtmp3488.size || 0;
-          for (let _i489 = 0; _i489 < _size487; ++_i489) {
-            let elem490 = null;
-            elem490 = new ttypes.OntologyInfo();
-            elem490[Symbol.for("read")](input);
-            this.success.push(elem490);
+          const _rtmp3522 = input.readListBegin();
+          const _size521 = _rtmp3522.size || 0;
+          for (let _i523 = 0; _i523 < _size521; ++_i523) {
+            let elem524 = null;
+            elem524 = new ttypes.OntologyInfo();
+            elem524[Symbol.for("read")](input);
+            this.success.push(elem524);
           }
           input.readListEnd();
         } else {
@@ -4775,10 +4964,10 @@ const Discovery_listOntologies_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter491 in this.success) {
-        if (this.success.hasOwnProperty(iter491)) {
-          iter491 = this.success[iter491];
-          iter491[Symbol.for("write")](output);
+      for (let iter525 in this.success) {
+        if (this.success.hasOwnProperty(iter525)) {
+          iter525 = this.success[iter525];
+          iter525[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -5510,13 +5699,13 @@ const Discovery_members_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3493 = input.readListBegin();
-          const _size492 = _rtmp3493.size || 0;
-          for (let _i494 = 0; _i494 < _size492; ++_i494) {
-            let elem495 = null;
-            elem495 = new ttypes.MemberInfo();
-            elem495[Symbol.for("read")](input);
-            this.success.push(elem495);
+          const _rtmp3527 = input.readListBegin();
+          const _size526 = _rtmp3527.size || 0;
+          for (let _i528 = 0; _i528 < _size526; ++_i528) {
+            let elem529 = null;
+            elem529 = new ttypes.MemberInfo();
+            elem529[Symbol.for("read")](input);
+            this.success.push(elem529);
           }
           input.readListEnd();
         } else {
@@ -5569,10 +5758,10 @@ const Discovery_members_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter496 in this.success) {
-        if (this.success.hasOwnProperty(iter496)) {
-          iter496 = this.success[iter496];
-          iter496[Symbol.for("write")](output);
+      for (let iter530 in this.success) {
+        if (this.success.hasOwnProperty(iter530)) {
+          iter530 = this.success[iter530];
+          iter530[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -5727,12 +5916,12 @@ const Discovery_owners_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3498 = input.readListBegin();
-          const _size497 = _rtmp3498.size || 0;
-          for (let _i499 = 0; _i499 < _size497; ++_i499) {
-            let elem500 = null;
-            elem500 = input.readString();
-            this.success.push(elem500);
+          const _rtmp3532 = input.readListBegin();
+          const _size531 = _rtmp3532.size || 0;
+          for (let _i533 = 0; _i533 < _size531; ++_i533) {
+            let elem534 = null;
+            elem534 = input.readString();
+            this.success.push(elem534);
           }
           input.readListEnd();
         } else {
@@ -5785,10 +5974,10 @@ const Discovery_owners_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter501 in this.success) {
-        if (this.success.hasOwnProperty(iter501)) {
-          iter501 = this.success[iter501];
-          output.writeString(iter501);
+      for (let iter535 in this.success) {
+        if (this.success.hasOwnProperty(iter535)) {
+          iter535 = this.success[iter535];
+          output.writeString(iter535);
         }
       }
       output.writeListEnd();
@@ -6799,12 +6988,12 @@ const Discovery_importConceptHistory_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3503 = input.readListBegin();
-          const _size502 = _rtmp3503.size || 0;
-          for (let _i504 = 0; _i504 < _size502; ++_i504) {
-            let elem505 = null;
-            elem505 = input.readString();
-            this.success.push(elem505);
+          const _rtmp3537 = input.readListBegin();
+          const _size536 = _rtmp3537.size || 0;
+          for (let _i538 = 0; _i538 < _size536; ++_i538) {
+            let elem539 = null;
+            elem539 = input.readString();
+            this.success.push(elem539);
           }
           input.readListEnd();
         } else {
@@ -6857,10 +7046,10 @@ const Discovery_importConceptHistory_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter506 in this.success) {
-        if (this.success.hasOwnProperty(iter506)) {
-          iter506 = this.success[iter506];
-          output.writeString(iter506);
+      for (let iter540 in this.success) {
+        if (this.success.hasOwnProperty(iter540)) {
+          iter540 = this.success[iter540];
+          output.writeString(iter540);
         }
       }
       output.writeListEnd();
@@ -7002,13 +7191,13 @@ const Discovery_listNamespaces_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3508 = input.readListBegin();
-          const _size507 = _rtmp3508.size || 0;
-          for (let _i509 = 0; _i509 < _size507; ++_i509) {
-            let elem510 = null;
-            elem510 = new ttypes.NamespaceStatus();
-            elem510[Symbol.for("read")](input);
-            this.success.push(elem510);
+          const _rtmp3542 = input.readListBegin();
+          const _size541 = _rtmp3542.size || 0;
+          for (let _i543 = 0; _i543 < _size541; ++_i543) {
+            let elem544 = null;
+            elem544 = new ttypes.NamespaceStatus();
+            elem544[Symbol.for("read")](input);
+            this.success.push(elem544);
           }
           input.readListEnd();
         } else {
@@ -7061,10 +7250,10 @@ const Discovery_listNamespaces_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter511 in this.success) {
-        if (this.success.hasOwnProperty(iter511)) {
-          iter511 = this.success[iter511];
-          iter511[Symbol.for("write")](output);
+      for (let iter545 in this.success) {
+        if (this.success.hasOwnProperty(iter545)) {
+          iter545 = this.success[iter545];
+          iter545[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7311,13 +7500,13 @@ const Discovery_putNamespaces_args = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.definitions = [];
-          const _rtmp3513 = input.readListBegin();
-          const _size512 = _rtmp3513.size || 0;
-          for (let _i514 = 0; _i514 < _size512; ++_i514) {
-            let elem515 = null;
-            elem515 = new ttypes.NamespaceDefinition();
-            elem515[Symbol.for("read")](input);
-            this.definitions.push(elem515);
+          const _rtmp3547 = input.readListBegin();
+          const _size546 = _rtmp3547.size || 0;
+          for (let _i548 = 0; _i548 < _size546; ++_i548) {
+            let elem549 = null;
+            elem549 = new ttypes.NamespaceDefinition();
+            elem549[Symbol.for("read")](input);
+            this.definitions.push(elem549);
           }
           input.readListEnd();
         } else {
@@ -7346,10 +7535,10 @@ const Discovery_putNamespaces_args = class {
     if (this.definitions !== null && this.definitions !== undefined) {
       output.writeFieldBegin('definitions', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.definitions.length);
-      for (let iter516 in this.definitions) {
-        if (this.definitions.hasOwnProperty(iter516)) {
-          iter516 = this.definitions[iter516];
-          iter516[Symbol.for("write")](output);
+      for (let iter550 in this.definitions) {
+        if (this.definitions.hasOwnProperty(iter550)) {
+          iter550 = this.definitions[iter550];
+          iter550[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7973,13 +8162,13 @@ const Discovery_listTokens_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3518 = input.readListBegin();
-          const _size517 = _rtmp3518.size || 0;
-          for (let _i519 = 0; _i519 < _size517; ++_i519) {
-            let elem520 = null;
-            elem520 = new ttypes.TokenInfo();
-            elem520[Symbol.for("read")](input);
-            this.success.push(elem520);
+          const _rtmp3552 = input.readListBegin();
+          const _size551 = _rtmp3552.size || 0;
+          for (let _i553 = 0; _i553 < _size551; ++_i553) {
+            let elem554 = null;
+            elem554 = new ttypes.TokenInfo();
+            elem554[Symbol.for("read")](input);
+            this.success.push(elem554);
           }
           input.readListEnd();
         } else {
@@ -8032,10 +8221,10 @@ const Discovery_listTokens_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter521 in this.success) {
-        if (this.success.hasOwnProperty(iter521)) {
-          iter521 = this.success[iter521];
-          iter521[Symbol.for("write")](output);
+      for (let iter555 in this.success) {
+        if (this.success.hasOwnProperty(iter555)) {
+          iter555 = this.success[iter555];
+          iter555[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -8185,12 +8374,12 @@ const Discovery_revokeToken_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3523 = input.readListBegin();
-          const _size522 = _rtmp3523.size || 0;
-          for (let _i524 = 0; _i524 < _size522; ++_i524) {
-            let elem525 = null;
-            elem525 = input.readString();
-            this.success.push(elem525);
+          const _rtmp3557 = input.readListBegin();
+          const _size556 = _rtmp3557.size || 0;
+          for (let _i558 = 0; _i558 < _size556; ++_i558) {
+            let elem559 = null;
+            elem559 = input.readString();
+            this.success.push(elem559);
           }
           input.readListEnd();
         } else {
@@ -8251,10 +8440,10 @@ const Discovery_revokeToken_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter526 in this.success) {
-        if (this.success.hasOwnProperty(iter526)) {
-          iter526 = this.success[iter526];
-          output.writeString(iter526);
+      for (let iter560 in this.success) {
+        if (this.success.hasOwnProperty(iter560)) {
+          iter560 = this.success[iter560];
+          output.writeString(iter560);
         }
       }
       output.writeListEnd();
@@ -9460,6 +9649,69 @@ const DiscoveryClient = class DiscoveryClient {
       return callback(null, result.success);
     }
     return callback('query failed: unknown result');
+  }
+
+  select (query) {
+    this._seqid = this.new_seqid();
+    const self = this;
+    return new Promise((resolve, reject) => {
+      self._reqs[self.seqid()] = (error, result) => {
+        return error ? reject(error) : resolve(result);
+      };
+      self.send_select(query);
+    });
+  }
+
+  send_select (query) {
+    const output = new this.pClass(this.output);
+    const params = {
+      query: query
+    };
+    const args = new Discovery_select_args(params);
+    try {
+      output.writeMessageBegin('select', Thrift.MessageType.CALL, this.seqid());
+      args[Symbol.for("write")](output);
+      output.writeMessageEnd();
+      return this.output.flush();
+    }
+    catch (e) {
+      delete this._reqs[this.seqid()];
+      if (typeof output.reset === 'function') {
+        output.reset();
+      }
+      throw e;
+    }
+  }
+
+  recv_select (input, mtype, rseqid) {
+    const callback = this._reqs[rseqid] || function() {};
+    delete this._reqs[rseqid];
+    if (mtype == Thrift.MessageType.EXCEPTION) {
+      const x = new Thrift.TApplicationException();
+      x[Symbol.for("read")](input);
+      input.readMessageEnd();
+      return callback(x);
+    }
+    const result = new Discovery_select_result();
+    result[Symbol.for("read")](input);
+    input.readMessageEnd();
+
+    if (null !== result.invalidArgument) {
+      return callback(result.invalidArgument);
+    }
+    if (null !== result.notReady) {
+      return callback(result.notReady);
+    }
+    if (null !== result.overloaded) {
+      return callback(result.overloaded);
+    }
+    if (null !== result.unauthorized) {
+      return callback(result.unauthorized);
+    }
+    if (null !== result.success) {
+      return callback(null, result.success);
+    }
+    return callback('select failed: unknown result');
   }
 
   explain (query) {
@@ -11735,6 +11987,48 @@ const DiscoveryProcessor = class DiscoveryProcessor {
         } else {
           result_obj = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
           output.writeMessageBegin("query", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    }
+  }
+  process_select (seqid, input, output) {
+    const args = new Discovery_select_args();
+    args[Symbol.for("read")](input);
+    input.readMessageEnd();
+    if (this._handler.select.length === 1) {
+      new Promise((resolve) => resolve(this._handler.select.bind(this._handler)(
+        args.query
+      ))).then(result => {
+        const result_obj = new Discovery_select_result({success: result});
+        output.writeMessageBegin("select", Thrift.MessageType.REPLY, seqid);
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      }).catch(err => {
+        let result;
+        if (err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result = new Discovery_select_result(err);
+          output.writeMessageBegin("select", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("select", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    } else {
+      this._handler.select(args.query, (err, result) => {
+        let result_obj;
+        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result_obj = new Discovery_select_result((err !== null || typeof err === 'undefined') ? err : {success: result});
+          output.writeMessageBegin("select", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result_obj = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("select", Thrift.MessageType.EXCEPTION, seqid);
         }
         result_obj[Symbol.for("write")](output);
         output.writeMessageEnd();

@@ -4762,6 +4762,446 @@ const QueryResult = module.exports.QueryResult = class {
   }
 
 };
+const SelectQuery = module.exports.SelectQuery = class {
+  constructor(args) {
+    this.query = null;
+    this.values = null;
+    this.withTies = null;
+    this.why = null;
+    this.context = null;
+    if (args) {
+      if (args.query !== undefined && args.query !== null) {
+        this.query = args.query;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field query is unset!');
+      }
+      if (args.values !== undefined && args.values !== null) {
+        this.values = { ...args.values };
+      }
+      if (args.withTies !== undefined && args.withTies !== null) {
+        this.withTies = args.withTies;
+      }
+      if (args.why !== undefined && args.why !== null) {
+        this.why = args.why;
+      }
+      if (args.context !== undefined && args.context !== null) {
+        this.context = new ttypes.CallContext(args.context);
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRING) {
+          this.query = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.MAP) {
+          this.values = {};
+          const _rtmp3154 = input.readMapBegin();
+          const _size153 = _rtmp3154.size || 0;
+          for (let _i155 = 0; _i155 < _size153; ++_i155) {
+            let key156 = null;
+            let val157 = null;
+            key156 = input.readString();
+            val157 = input.readString();
+            Object.defineProperty(this.values, key156, { value: val157, configurable: true, enumerable: true, writable: true });
+          }
+          input.readMapEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.BOOL) {
+          this.withTies = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.STRING) {
+          this.why = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 10:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.context = new ttypes.CallContext();
+          this.context[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('SelectQuery');
+    if (this.query !== null && this.query !== undefined) {
+      output.writeFieldBegin('query', Thrift.Type.STRING, 1);
+      output.writeString(this.query);
+      output.writeFieldEnd();
+    }
+    if (this.values !== null && this.values !== undefined) {
+      output.writeFieldBegin('values', Thrift.Type.MAP, 2);
+      output.writeMapBegin(Thrift.Type.STRING, Thrift.Type.STRING, Thrift.objectLength(this.values));
+      for (let kiter158 in this.values) {
+        if (Object.hasOwn(this.values, kiter158)) {
+          let viter159 = this.values[kiter158];
+          output.writeString(kiter158);
+          output.writeString(viter159);
+        }
+      }
+      output.writeMapEnd();
+      output.writeFieldEnd();
+    }
+    if (this.withTies !== null && this.withTies !== undefined) {
+      output.writeFieldBegin('withTies', Thrift.Type.BOOL, 3);
+      output.writeBool(this.withTies);
+      output.writeFieldEnd();
+    }
+    if (this.why !== null && this.why !== undefined) {
+      output.writeFieldBegin('why', Thrift.Type.STRING, 4);
+      output.writeString(this.why);
+      output.writeFieldEnd();
+    }
+    if (this.context !== null && this.context !== undefined) {
+      output.writeFieldBegin('context', Thrift.Type.STRUCT, 10);
+      this.context[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const SelectedProvider = module.exports.SelectedProvider = class {
+  constructor(args) {
+    this.row = null;
+    this.backup = null;
+    this.instances = null;
+    if (args) {
+      if (args.row !== undefined && args.row !== null) {
+        this.row = { ...args.row };
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field row is unset!');
+      }
+      if (args.backup !== undefined && args.backup !== null) {
+        this.backup = args.backup;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field backup is unset!');
+      }
+      if (args.instances !== undefined && args.instances !== null) {
+        this.instances = Thrift.copyList(args.instances, [ttypes.Instance]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field instances is unset!');
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.MAP) {
+          this.row = {};
+          const _rtmp3161 = input.readMapBegin();
+          const _size160 = _rtmp3161.size || 0;
+          for (let _i162 = 0; _i162 < _size160; ++_i162) {
+            let key163 = null;
+            let val164 = null;
+            key163 = input.readString();
+            val164 = input.readString();
+            Object.defineProperty(this.row, key163, { value: val164, configurable: true, enumerable: true, writable: true });
+          }
+          input.readMapEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.BOOL) {
+          this.backup = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.LIST) {
+          this.instances = [];
+          const _rtmp3166 = input.readListBegin();
+          const _size165 = _rtmp3166.size || 0;
+          for (let _i167 = 0; _i167 < _size165; ++_i167) {
+            let elem168 = null;
+            elem168 = new ttypes.Instance();
+            elem168[Symbol.for("read")](input);
+            this.instances.push(elem168);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('SelectedProvider');
+    if (this.row !== null && this.row !== undefined) {
+      output.writeFieldBegin('row', Thrift.Type.MAP, 1);
+      output.writeMapBegin(Thrift.Type.STRING, Thrift.Type.STRING, Thrift.objectLength(this.row));
+      for (let kiter169 in this.row) {
+        if (Object.hasOwn(this.row, kiter169)) {
+          let viter170 = this.row[kiter169];
+          output.writeString(kiter169);
+          output.writeString(viter170);
+        }
+      }
+      output.writeMapEnd();
+      output.writeFieldEnd();
+    }
+    if (this.backup !== null && this.backup !== undefined) {
+      output.writeFieldBegin('backup', Thrift.Type.BOOL, 2);
+      output.writeBool(this.backup);
+      output.writeFieldEnd();
+    }
+    if (this.instances !== null && this.instances !== undefined) {
+      output.writeFieldBegin('instances', Thrift.Type.LIST, 3);
+      output.writeListBegin(Thrift.Type.STRUCT, this.instances.length);
+      for (let iter171 in this.instances) {
+        if (this.instances.hasOwnProperty(iter171)) {
+          iter171 = this.instances[iter171];
+          iter171[Symbol.for("write")](output);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const SelectResult = module.exports.SelectResult = class {
+  constructor(args) {
+    this.providers = null;
+    this.diagnostics = null;
+    this.explanation = null;
+    this.degraded = null;
+    this.ageMillis = null;
+    this.degradedReason = null;
+    if (args) {
+      if (args.providers !== undefined && args.providers !== null) {
+        this.providers = Thrift.copyList(args.providers, [ttypes.SelectedProvider]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field providers is unset!');
+      }
+      if (args.diagnostics !== undefined && args.diagnostics !== null) {
+        this.diagnostics = Thrift.copyList(args.diagnostics, [null]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field diagnostics is unset!');
+      }
+      if (args.explanation !== undefined && args.explanation !== null) {
+        this.explanation = Thrift.copyList(args.explanation, [null]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field explanation is unset!');
+      }
+      if (args.degraded !== undefined && args.degraded !== null) {
+        this.degraded = args.degraded;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field degraded is unset!');
+      }
+      if (args.ageMillis !== undefined && args.ageMillis !== null) {
+        this.ageMillis = args.ageMillis;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field ageMillis is unset!');
+      }
+      if (args.degradedReason !== undefined && args.degradedReason !== null) {
+        this.degradedReason = args.degradedReason;
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.LIST) {
+          this.providers = [];
+          const _rtmp3173 = input.readListBegin();
+          const _size172 = _rtmp3173.size || 0;
+          for (let _i174 = 0; _i174 < _size172; ++_i174) {
+            let elem175 = null;
+            elem175 = new ttypes.SelectedProvider();
+            elem175[Symbol.for("read")](input);
+            this.providers.push(elem175);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.LIST) {
+          this.diagnostics = [];
+          const _rtmp3177 = input.readListBegin();
+          const _size176 = _rtmp3177.size || 0;
+          for (let _i178 = 0; _i178 < _size176; ++_i178) {
+            let elem179 = null;
+            elem179 = input.readString();
+            this.diagnostics.push(elem179);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.LIST) {
+          this.explanation = [];
+          const _rtmp3181 = input.readListBegin();
+          const _size180 = _rtmp3181.size || 0;
+          for (let _i182 = 0; _i182 < _size180; ++_i182) {
+            let elem183 = null;
+            elem183 = input.readString();
+            this.explanation.push(elem183);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.BOOL) {
+          this.degraded = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 5:
+        if (ftype == Thrift.Type.I64) {
+          this.ageMillis = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 6:
+        if (ftype == Thrift.Type.I32) {
+          this.degradedReason = input.readI32();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('SelectResult');
+    if (this.providers !== null && this.providers !== undefined) {
+      output.writeFieldBegin('providers', Thrift.Type.LIST, 1);
+      output.writeListBegin(Thrift.Type.STRUCT, this.providers.length);
+      for (let iter184 in this.providers) {
+        if (this.providers.hasOwnProperty(iter184)) {
+          iter184 = this.providers[iter184];
+          iter184[Symbol.for("write")](output);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.diagnostics !== null && this.diagnostics !== undefined) {
+      output.writeFieldBegin('diagnostics', Thrift.Type.LIST, 2);
+      output.writeListBegin(Thrift.Type.STRING, this.diagnostics.length);
+      for (let iter185 in this.diagnostics) {
+        if (this.diagnostics.hasOwnProperty(iter185)) {
+          iter185 = this.diagnostics[iter185];
+          output.writeString(iter185);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.explanation !== null && this.explanation !== undefined) {
+      output.writeFieldBegin('explanation', Thrift.Type.LIST, 3);
+      output.writeListBegin(Thrift.Type.STRING, this.explanation.length);
+      for (let iter186 in this.explanation) {
+        if (this.explanation.hasOwnProperty(iter186)) {
+          iter186 = this.explanation[iter186];
+          output.writeString(iter186);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.degraded !== null && this.degraded !== undefined) {
+      output.writeFieldBegin('degraded', Thrift.Type.BOOL, 4);
+      output.writeBool(this.degraded);
+      output.writeFieldEnd();
+    }
+    if (this.ageMillis !== null && this.ageMillis !== undefined) {
+      output.writeFieldBegin('ageMillis', Thrift.Type.I64, 5);
+      output.writeI64(this.ageMillis);
+      output.writeFieldEnd();
+    }
+    if (this.degradedReason !== null && this.degradedReason !== undefined) {
+      output.writeFieldBegin('degradedReason', Thrift.Type.I32, 6);
+      output.writeI32(this.degradedReason);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
 const ExplainTarget = module.exports.ExplainTarget = class {
   constructor(args) {
     this.serviceName = null;
@@ -4804,12 +5244,12 @@ const ExplainTarget = module.exports.ExplainTarget = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.serviceTags = [];
-          const _rtmp3154 = input.readListBegin();
-          const _size153 = _rtmp3154.size || 0;
-          for (let _i155 = 0; _i155 < _size153; ++_i155) {
-            let elem156 = null;
-            elem156 = input.readString();
-            this.serviceTags.push(elem156);
+          const _rtmp3188 = input.readListBegin();
+          const _size187 = _rtmp3188.size || 0;
+          for (let _i189 = 0; _i189 < _size187; ++_i189) {
+            let elem190 = null;
+            elem190 = input.readString();
+            this.serviceTags.push(elem190);
           }
           input.readListEnd();
         } else {
@@ -4851,10 +5291,10 @@ const ExplainTarget = module.exports.ExplainTarget = class {
     if (this.serviceTags !== null && this.serviceTags !== undefined) {
       output.writeFieldBegin('serviceTags', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.serviceTags.length);
-      for (let iter157 in this.serviceTags) {
-        if (this.serviceTags.hasOwnProperty(iter157)) {
-          iter157 = this.serviceTags[iter157];
-          output.writeString(iter157);
+      for (let iter191 in this.serviceTags) {
+        if (this.serviceTags.hasOwnProperty(iter191)) {
+          iter191 = this.serviceTags[iter191];
+          output.writeString(iter191);
         }
       }
       output.writeListEnd();
@@ -5417,13 +5857,13 @@ const ListServicesResult = module.exports.ListServicesResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3159 = input.readListBegin();
-          const _size158 = _rtmp3159.size || 0;
-          for (let _i160 = 0; _i160 < _size158; ++_i160) {
-            let elem161 = null;
-            elem161 = new ttypes.ServiceInfo();
-            elem161[Symbol.for("read")](input);
-            this.services.push(elem161);
+          const _rtmp3193 = input.readListBegin();
+          const _size192 = _rtmp3193.size || 0;
+          for (let _i194 = 0; _i194 < _size192; ++_i194) {
+            let elem195 = null;
+            elem195 = new ttypes.ServiceInfo();
+            elem195[Symbol.for("read")](input);
+            this.services.push(elem195);
           }
           input.readListEnd();
         } else {
@@ -5480,10 +5920,10 @@ const ListServicesResult = module.exports.ListServicesResult = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.services.length);
-      for (let iter162 in this.services) {
-        if (this.services.hasOwnProperty(iter162)) {
-          iter162 = this.services[iter162];
-          iter162[Symbol.for("write")](output);
+      for (let iter196 in this.services) {
+        if (this.services.hasOwnProperty(iter196)) {
+          iter196 = this.services[iter196];
+          iter196[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -5666,12 +6106,12 @@ const ListInstancesQuery = module.exports.ListInstancesQuery = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.instanceIds = [];
-          const _rtmp3164 = input.readListBegin();
-          const _size163 = _rtmp3164.size || 0;
-          for (let _i165 = 0; _i165 < _size163; ++_i165) {
-            let elem166 = null;
-            elem166 = input.readString();
-            this.instanceIds.push(elem166);
+          const _rtmp3198 = input.readListBegin();
+          const _size197 = _rtmp3198.size || 0;
+          for (let _i199 = 0; _i199 < _size197; ++_i199) {
+            let elem200 = null;
+            elem200 = input.readString();
+            this.instanceIds.push(elem200);
           }
           input.readListEnd();
         } else {
@@ -5722,10 +6162,10 @@ const ListInstancesQuery = module.exports.ListInstancesQuery = class {
     if (this.instanceIds !== null && this.instanceIds !== undefined) {
       output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
-      for (let iter167 in this.instanceIds) {
-        if (this.instanceIds.hasOwnProperty(iter167)) {
-          iter167 = this.instanceIds[iter167];
-          output.writeString(iter167);
+      for (let iter201 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter201)) {
+          iter201 = this.instanceIds[iter201];
+          output.writeString(iter201);
         }
       }
       output.writeListEnd();
@@ -6014,12 +6454,12 @@ const InstanceInfo = module.exports.InstanceInfo = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.tags = [];
-          const _rtmp3169 = input.readListBegin();
-          const _size168 = _rtmp3169.size || 0;
-          for (let _i170 = 0; _i170 < _size168; ++_i170) {
-            let elem171 = null;
-            elem171 = input.readString();
-            this.tags.push(elem171);
+          const _rtmp3203 = input.readListBegin();
+          const _size202 = _rtmp3203.size || 0;
+          for (let _i204 = 0; _i204 < _size202; ++_i204) {
+            let elem205 = null;
+            elem205 = input.readString();
+            this.tags.push(elem205);
           }
           input.readListEnd();
         } else {
@@ -6096,10 +6536,10 @@ const InstanceInfo = module.exports.InstanceInfo = class {
     if (this.tags !== null && this.tags !== undefined) {
       output.writeFieldBegin('tags', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.tags.length);
-      for (let iter172 in this.tags) {
-        if (this.tags.hasOwnProperty(iter172)) {
-          iter172 = this.tags[iter172];
-          output.writeString(iter172);
+      for (let iter206 in this.tags) {
+        if (this.tags.hasOwnProperty(iter206)) {
+          iter206 = this.tags[iter206];
+          output.writeString(iter206);
         }
       }
       output.writeListEnd();
@@ -6183,13 +6623,13 @@ const ListInstancesResult = module.exports.ListInstancesResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.instances = [];
-          const _rtmp3174 = input.readListBegin();
-          const _size173 = _rtmp3174.size || 0;
-          for (let _i175 = 0; _i175 < _size173; ++_i175) {
-            let elem176 = null;
-            elem176 = new ttypes.InstanceInfo();
-            elem176[Symbol.for("read")](input);
-            this.instances.push(elem176);
+          const _rtmp3208 = input.readListBegin();
+          const _size207 = _rtmp3208.size || 0;
+          for (let _i209 = 0; _i209 < _size207; ++_i209) {
+            let elem210 = null;
+            elem210 = new ttypes.InstanceInfo();
+            elem210[Symbol.for("read")](input);
+            this.instances.push(elem210);
           }
           input.readListEnd();
         } else {
@@ -6231,10 +6671,10 @@ const ListInstancesResult = module.exports.ListInstancesResult = class {
     if (this.instances !== null && this.instances !== undefined) {
       output.writeFieldBegin('instances', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.instances.length);
-      for (let iter177 in this.instances) {
-        if (this.instances.hasOwnProperty(iter177)) {
-          iter177 = this.instances[iter177];
-          iter177[Symbol.for("write")](output);
+      for (let iter211 in this.instances) {
+        if (this.instances.hasOwnProperty(iter211)) {
+          iter211 = this.instances[iter211];
+          iter211[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6505,13 +6945,13 @@ const ListOverridesResult = module.exports.ListOverridesResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.overrides = [];
-          const _rtmp3179 = input.readListBegin();
-          const _size178 = _rtmp3179.size || 0;
-          for (let _i180 = 0; _i180 < _size178; ++_i180) {
-            let elem181 = null;
-            elem181 = new ttypes.InstanceOverride();
-            elem181[Symbol.for("read")](input);
-            this.overrides.push(elem181);
+          const _rtmp3213 = input.readListBegin();
+          const _size212 = _rtmp3213.size || 0;
+          for (let _i214 = 0; _i214 < _size212; ++_i214) {
+            let elem215 = null;
+            elem215 = new ttypes.InstanceOverride();
+            elem215[Symbol.for("read")](input);
+            this.overrides.push(elem215);
           }
           input.readListEnd();
         } else {
@@ -6539,10 +6979,10 @@ const ListOverridesResult = module.exports.ListOverridesResult = class {
     if (this.overrides !== null && this.overrides !== undefined) {
       output.writeFieldBegin('overrides', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.overrides.length);
-      for (let iter182 in this.overrides) {
-        if (this.overrides.hasOwnProperty(iter182)) {
-          iter182 = this.overrides[iter182];
-          iter182[Symbol.for("write")](output);
+      for (let iter216 in this.overrides) {
+        if (this.overrides.hasOwnProperty(iter216)) {
+          iter216 = this.overrides[iter216];
+          iter216[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6634,12 +7074,12 @@ const CallersQuery = module.exports.CallersQuery = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.withoutInstances = [];
-          const _rtmp3184 = input.readListBegin();
-          const _size183 = _rtmp3184.size || 0;
-          for (let _i185 = 0; _i185 < _size183; ++_i185) {
-            let elem186 = null;
-            elem186 = input.readString();
-            this.withoutInstances.push(elem186);
+          const _rtmp3218 = input.readListBegin();
+          const _size217 = _rtmp3218.size || 0;
+          for (let _i219 = 0; _i219 < _size217; ++_i219) {
+            let elem220 = null;
+            elem220 = input.readString();
+            this.withoutInstances.push(elem220);
           }
           input.readListEnd();
         } else {
@@ -6695,10 +7135,10 @@ const CallersQuery = module.exports.CallersQuery = class {
     if (this.withoutInstances !== null && this.withoutInstances !== undefined) {
       output.writeFieldBegin('withoutInstances', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.withoutInstances.length);
-      for (let iter187 in this.withoutInstances) {
-        if (this.withoutInstances.hasOwnProperty(iter187)) {
-          iter187 = this.withoutInstances[iter187];
-          output.writeString(iter187);
+      for (let iter221 in this.withoutInstances) {
+        if (this.withoutInstances.hasOwnProperty(iter221)) {
+          iter221 = this.withoutInstances[iter221];
+          output.writeString(iter221);
         }
       }
       output.writeListEnd();
@@ -6841,12 +7281,12 @@ const CallerInfo = module.exports.CallerInfo = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3189 = input.readListBegin();
-          const _size188 = _rtmp3189.size || 0;
-          for (let _i190 = 0; _i190 < _size188; ++_i190) {
-            let elem191 = null;
-            elem191 = input.readString();
-            this.services.push(elem191);
+          const _rtmp3223 = input.readListBegin();
+          const _size222 = _rtmp3223.size || 0;
+          for (let _i224 = 0; _i224 < _size222; ++_i224) {
+            let elem225 = null;
+            elem225 = input.readString();
+            this.services.push(elem225);
           }
           input.readListEnd();
         } else {
@@ -6856,12 +7296,12 @@ const CallerInfo = module.exports.CallerInfo = class {
         case 6:
         if (ftype == Thrift.Type.LIST) {
           this.unavailableServices = [];
-          const _rtmp3193 = input.readListBegin();
-          const _size192 = _rtmp3193.size || 0;
-          for (let _i194 = 0; _i194 < _size192; ++_i194) {
-            let elem195 = null;
-            elem195 = input.readString();
-            this.unavailableServices.push(elem195);
+          const _rtmp3227 = input.readListBegin();
+          const _size226 = _rtmp3227.size || 0;
+          for (let _i228 = 0; _i228 < _size226; ++_i228) {
+            let elem229 = null;
+            elem229 = input.readString();
+            this.unavailableServices.push(elem229);
           }
           input.readListEnd();
         } else {
@@ -6951,10 +7391,10 @@ const CallerInfo = module.exports.CallerInfo = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter196 in this.services) {
-        if (this.services.hasOwnProperty(iter196)) {
-          iter196 = this.services[iter196];
-          output.writeString(iter196);
+      for (let iter230 in this.services) {
+        if (this.services.hasOwnProperty(iter230)) {
+          iter230 = this.services[iter230];
+          output.writeString(iter230);
         }
       }
       output.writeListEnd();
@@ -6963,10 +7403,10 @@ const CallerInfo = module.exports.CallerInfo = class {
     if (this.unavailableServices !== null && this.unavailableServices !== undefined) {
       output.writeFieldBegin('unavailableServices', Thrift.Type.LIST, 6);
       output.writeListBegin(Thrift.Type.STRING, this.unavailableServices.length);
-      for (let iter197 in this.unavailableServices) {
-        if (this.unavailableServices.hasOwnProperty(iter197)) {
-          iter197 = this.unavailableServices[iter197];
-          output.writeString(iter197);
+      for (let iter231 in this.unavailableServices) {
+        if (this.unavailableServices.hasOwnProperty(iter231)) {
+          iter231 = this.unavailableServices[iter231];
+          output.writeString(iter231);
         }
       }
       output.writeListEnd();
@@ -7122,12 +7562,12 @@ const ReportedSelection = module.exports.ReportedSelection = class {
         case 6:
         if (ftype == Thrift.Type.LIST) {
           this.tags = [];
-          const _rtmp3199 = input.readListBegin();
-          const _size198 = _rtmp3199.size || 0;
-          for (let _i200 = 0; _i200 < _size198; ++_i200) {
-            let elem201 = null;
-            elem201 = input.readString();
-            this.tags.push(elem201);
+          const _rtmp3233 = input.readListBegin();
+          const _size232 = _rtmp3233.size || 0;
+          for (let _i234 = 0; _i234 < _size232; ++_i234) {
+            let elem235 = null;
+            elem235 = input.readString();
+            this.tags.push(elem235);
           }
           input.readListEnd();
         } else {
@@ -7137,12 +7577,12 @@ const ReportedSelection = module.exports.ReportedSelection = class {
         case 7:
         if (ftype == Thrift.Type.LIST) {
           this.terms = [];
-          const _rtmp3203 = input.readListBegin();
-          const _size202 = _rtmp3203.size || 0;
-          for (let _i204 = 0; _i204 < _size202; ++_i204) {
-            let elem205 = null;
-            elem205 = input.readString();
-            this.terms.push(elem205);
+          const _rtmp3237 = input.readListBegin();
+          const _size236 = _rtmp3237.size || 0;
+          for (let _i238 = 0; _i238 < _size236; ++_i238) {
+            let elem239 = null;
+            elem239 = input.readString();
+            this.terms.push(elem239);
           }
           input.readListEnd();
         } else {
@@ -7152,12 +7592,12 @@ const ReportedSelection = module.exports.ReportedSelection = class {
         case 8:
         if (ftype == Thrift.Type.LIST) {
           this.judged = [];
-          const _rtmp3207 = input.readListBegin();
-          const _size206 = _rtmp3207.size || 0;
-          for (let _i208 = 0; _i208 < _size206; ++_i208) {
-            let elem209 = null;
-            elem209 = input.readI64();
-            this.judged.push(elem209);
+          const _rtmp3241 = input.readListBegin();
+          const _size240 = _rtmp3241.size || 0;
+          for (let _i242 = 0; _i242 < _size240; ++_i242) {
+            let elem243 = null;
+            elem243 = input.readI64();
+            this.judged.push(elem243);
           }
           input.readListEnd();
         } else {
@@ -7167,20 +7607,20 @@ const ReportedSelection = module.exports.ReportedSelection = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.patterns = [];
-          const _rtmp3211 = input.readListBegin();
-          const _size210 = _rtmp3211.size || 0;
-          for (let _i212 = 0; _i212 < _size210; ++_i212) {
-            let elem213 = null;
-            elem213 = [];
-            const _rtmp3215 = input.readListBegin();
-            const _size214 = _rtmp3215.size || 0;
-            for (let _i216 = 0; _i216 < _size214; ++_i216) {
-              let elem217 = null;
-              elem217 = input.readString();
-              elem213.push(elem217);
+          const _rtmp3245 = input.readListBegin();
+          const _size244 = _rtmp3245.size || 0;
+          for (let _i246 = 0; _i246 < _size244; ++_i246) {
+            let elem247 = null;
+            elem247 = [];
+            const _rtmp3249 = input.readListBegin();
+            const _size248 = _rtmp3249.size || 0;
+            for (let _i250 = 0; _i250 < _size248; ++_i250) {
+              let elem251 = null;
+              elem251 = input.readString();
+              elem247.push(elem251);
             }
             input.readListEnd();
-            this.patterns.push(elem213);
+            this.patterns.push(elem247);
           }
           input.readListEnd();
         } else {
@@ -7233,10 +7673,10 @@ const ReportedSelection = module.exports.ReportedSelection = class {
     if (this.tags !== null && this.tags !== undefined) {
       output.writeFieldBegin('tags', Thrift.Type.LIST, 6);
       output.writeListBegin(Thrift.Type.STRING, this.tags.length);
-      for (let iter218 in this.tags) {
-        if (this.tags.hasOwnProperty(iter218)) {
-          iter218 = this.tags[iter218];
-          output.writeString(iter218);
+      for (let iter252 in this.tags) {
+        if (this.tags.hasOwnProperty(iter252)) {
+          iter252 = this.tags[iter252];
+          output.writeString(iter252);
         }
       }
       output.writeListEnd();
@@ -7245,10 +7685,10 @@ const ReportedSelection = module.exports.ReportedSelection = class {
     if (this.terms !== null && this.terms !== undefined) {
       output.writeFieldBegin('terms', Thrift.Type.LIST, 7);
       output.writeListBegin(Thrift.Type.STRING, this.terms.length);
-      for (let iter219 in this.terms) {
-        if (this.terms.hasOwnProperty(iter219)) {
-          iter219 = this.terms[iter219];
-          output.writeString(iter219);
+      for (let iter253 in this.terms) {
+        if (this.terms.hasOwnProperty(iter253)) {
+          iter253 = this.terms[iter253];
+          output.writeString(iter253);
         }
       }
       output.writeListEnd();
@@ -7257,10 +7697,10 @@ const ReportedSelection = module.exports.ReportedSelection = class {
     if (this.judged !== null && this.judged !== undefined) {
       output.writeFieldBegin('judged', Thrift.Type.LIST, 8);
       output.writeListBegin(Thrift.Type.I64, this.judged.length);
-      for (let iter220 in this.judged) {
-        if (this.judged.hasOwnProperty(iter220)) {
-          iter220 = this.judged[iter220];
-          output.writeI64(iter220);
+      for (let iter254 in this.judged) {
+        if (this.judged.hasOwnProperty(iter254)) {
+          iter254 = this.judged[iter254];
+          output.writeI64(iter254);
         }
       }
       output.writeListEnd();
@@ -7269,14 +7709,14 @@ const ReportedSelection = module.exports.ReportedSelection = class {
     if (this.patterns !== null && this.patterns !== undefined) {
       output.writeFieldBegin('patterns', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.LIST, this.patterns.length);
-      for (let iter221 in this.patterns) {
-        if (this.patterns.hasOwnProperty(iter221)) {
-          iter221 = this.patterns[iter221];
-          output.writeListBegin(Thrift.Type.STRING, iter221.length);
-          for (let iter222 in iter221) {
-            if (iter221.hasOwnProperty(iter222)) {
-              iter222 = iter221[iter222];
-              output.writeString(iter222);
+      for (let iter255 in this.patterns) {
+        if (this.patterns.hasOwnProperty(iter255)) {
+          iter255 = this.patterns[iter255];
+          output.writeListBegin(Thrift.Type.STRING, iter255.length);
+          for (let iter256 in iter255) {
+            if (iter255.hasOwnProperty(iter256)) {
+              iter256 = iter255[iter256];
+              output.writeString(iter256);
             }
           }
           output.writeListEnd();
@@ -7347,12 +7787,12 @@ const ReportSelectionQuery = module.exports.ReportSelectionQuery = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3224 = input.readListBegin();
-          const _size223 = _rtmp3224.size || 0;
-          for (let _i225 = 0; _i225 < _size223; ++_i225) {
-            let elem226 = null;
-            elem226 = input.readString();
-            this.services.push(elem226);
+          const _rtmp3258 = input.readListBegin();
+          const _size257 = _rtmp3258.size || 0;
+          for (let _i259 = 0; _i259 < _size257; ++_i259) {
+            let elem260 = null;
+            elem260 = input.readString();
+            this.services.push(elem260);
           }
           input.readListEnd();
         } else {
@@ -7400,10 +7840,10 @@ const ReportSelectionQuery = module.exports.ReportSelectionQuery = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter227 in this.services) {
-        if (this.services.hasOwnProperty(iter227)) {
-          iter227 = this.services[iter227];
-          output.writeString(iter227);
+      for (let iter261 in this.services) {
+        if (this.services.hasOwnProperty(iter261)) {
+          iter261 = this.services[iter261];
+          output.writeString(iter261);
         }
       }
       output.writeListEnd();
@@ -7473,13 +7913,13 @@ const CallersResult = module.exports.CallersResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.callers = [];
-          const _rtmp3229 = input.readListBegin();
-          const _size228 = _rtmp3229.size || 0;
-          for (let _i230 = 0; _i230 < _size228; ++_i230) {
-            let elem231 = null;
-            elem231 = new ttypes.CallerInfo();
-            elem231[Symbol.for("read")](input);
-            this.callers.push(elem231);
+          const _rtmp3263 = input.readListBegin();
+          const _size262 = _rtmp3263.size || 0;
+          for (let _i264 = 0; _i264 < _size262; ++_i264) {
+            let elem265 = null;
+            elem265 = new ttypes.CallerInfo();
+            elem265[Symbol.for("read")](input);
+            this.callers.push(elem265);
           }
           input.readListEnd();
         } else {
@@ -7503,12 +7943,12 @@ const CallersResult = module.exports.CallersResult = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.incomplete = [];
-          const _rtmp3233 = input.readListBegin();
-          const _size232 = _rtmp3233.size || 0;
-          for (let _i234 = 0; _i234 < _size232; ++_i234) {
-            let elem235 = null;
-            elem235 = input.readString();
-            this.incomplete.push(elem235);
+          const _rtmp3267 = input.readListBegin();
+          const _size266 = _rtmp3267.size || 0;
+          for (let _i268 = 0; _i268 < _size266; ++_i268) {
+            let elem269 = null;
+            elem269 = input.readString();
+            this.incomplete.push(elem269);
           }
           input.readListEnd();
         } else {
@@ -7529,10 +7969,10 @@ const CallersResult = module.exports.CallersResult = class {
     if (this.callers !== null && this.callers !== undefined) {
       output.writeFieldBegin('callers', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.callers.length);
-      for (let iter236 in this.callers) {
-        if (this.callers.hasOwnProperty(iter236)) {
-          iter236 = this.callers[iter236];
-          iter236[Symbol.for("write")](output);
+      for (let iter270 in this.callers) {
+        if (this.callers.hasOwnProperty(iter270)) {
+          iter270 = this.callers[iter270];
+          iter270[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7551,10 +7991,10 @@ const CallersResult = module.exports.CallersResult = class {
     if (this.incomplete !== null && this.incomplete !== undefined) {
       output.writeFieldBegin('incomplete', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.incomplete.length);
-      for (let iter237 in this.incomplete) {
-        if (this.incomplete.hasOwnProperty(iter237)) {
-          iter237 = this.incomplete[iter237];
-          output.writeString(iter237);
+      for (let iter271 in this.incomplete) {
+        if (this.incomplete.hasOwnProperty(iter271)) {
+          iter271 = this.incomplete[iter271];
+          output.writeString(iter271);
         }
       }
       output.writeListEnd();
@@ -7631,12 +8071,12 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.instanceIds = [];
-          const _rtmp3239 = input.readListBegin();
-          const _size238 = _rtmp3239.size || 0;
-          for (let _i240 = 0; _i240 < _size238; ++_i240) {
-            let elem241 = null;
-            elem241 = input.readString();
-            this.instanceIds.push(elem241);
+          const _rtmp3273 = input.readListBegin();
+          const _size272 = _rtmp3273.size || 0;
+          for (let _i274 = 0; _i274 < _size272; ++_i274) {
+            let elem275 = null;
+            elem275 = input.readString();
+            this.instanceIds.push(elem275);
           }
           input.readListEnd();
         } else {
@@ -7703,12 +8143,12 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
         case 11:
         if (ftype == Thrift.Type.LIST) {
           this.ignoreCallers = [];
-          const _rtmp3243 = input.readListBegin();
-          const _size242 = _rtmp3243.size || 0;
-          for (let _i244 = 0; _i244 < _size242; ++_i244) {
-            let elem245 = null;
-            elem245 = input.readString();
-            this.ignoreCallers.push(elem245);
+          const _rtmp3277 = input.readListBegin();
+          const _size276 = _rtmp3277.size || 0;
+          for (let _i278 = 0; _i278 < _size276; ++_i278) {
+            let elem279 = null;
+            elem279 = input.readString();
+            this.ignoreCallers.push(elem279);
           }
           input.readListEnd();
         } else {
@@ -7736,10 +8176,10 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
     if (this.instanceIds !== null && this.instanceIds !== undefined) {
       output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
-      for (let iter246 in this.instanceIds) {
-        if (this.instanceIds.hasOwnProperty(iter246)) {
-          iter246 = this.instanceIds[iter246];
-          output.writeString(iter246);
+      for (let iter280 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter280)) {
+          iter280 = this.instanceIds[iter280];
+          output.writeString(iter280);
         }
       }
       output.writeListEnd();
@@ -7788,10 +8228,10 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
     if (this.ignoreCallers !== null && this.ignoreCallers !== undefined) {
       output.writeFieldBegin('ignoreCallers', Thrift.Type.LIST, 11);
       output.writeListBegin(Thrift.Type.STRING, this.ignoreCallers.length);
-      for (let iter247 in this.ignoreCallers) {
-        if (this.ignoreCallers.hasOwnProperty(iter247)) {
-          iter247 = this.ignoreCallers[iter247];
-          output.writeString(iter247);
+      for (let iter281 in this.ignoreCallers) {
+        if (this.ignoreCallers.hasOwnProperty(iter281)) {
+          iter281 = this.ignoreCallers[iter281];
+          output.writeString(iter281);
         }
       }
       output.writeListEnd();
@@ -7918,13 +8358,13 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.strandedCallers = [];
-          const _rtmp3249 = input.readListBegin();
-          const _size248 = _rtmp3249.size || 0;
-          for (let _i250 = 0; _i250 < _size248; ++_i250) {
-            let elem251 = null;
-            elem251 = new ttypes.CallerInfo();
-            elem251[Symbol.for("read")](input);
-            this.strandedCallers.push(elem251);
+          const _rtmp3283 = input.readListBegin();
+          const _size282 = _rtmp3283.size || 0;
+          for (let _i284 = 0; _i284 < _size282; ++_i284) {
+            let elem285 = null;
+            elem285 = new ttypes.CallerInfo();
+            elem285[Symbol.for("read")](input);
+            this.strandedCallers.push(elem285);
           }
           input.readListEnd();
         } else {
@@ -7934,13 +8374,13 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.doubts = [];
-          const _rtmp3253 = input.readListBegin();
-          const _size252 = _rtmp3253.size || 0;
-          for (let _i254 = 0; _i254 < _size252; ++_i254) {
-            let elem255 = null;
-            elem255 = new ttypes.ChangeDoubt();
-            elem255[Symbol.for("read")](input);
-            this.doubts.push(elem255);
+          const _rtmp3287 = input.readListBegin();
+          const _size286 = _rtmp3287.size || 0;
+          for (let _i288 = 0; _i288 < _size286; ++_i288) {
+            let elem289 = null;
+            elem289 = new ttypes.ChangeDoubt();
+            elem289[Symbol.for("read")](input);
+            this.doubts.push(elem289);
           }
           input.readListEnd();
         } else {
@@ -7957,12 +8397,12 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.changedIds = [];
-          const _rtmp3257 = input.readListBegin();
-          const _size256 = _rtmp3257.size || 0;
-          for (let _i258 = 0; _i258 < _size256; ++_i258) {
-            let elem259 = null;
-            elem259 = input.readString();
-            this.changedIds.push(elem259);
+          const _rtmp3291 = input.readListBegin();
+          const _size290 = _rtmp3291.size || 0;
+          for (let _i292 = 0; _i292 < _size290; ++_i292) {
+            let elem293 = null;
+            elem293 = input.readString();
+            this.changedIds.push(elem293);
           }
           input.readListEnd();
         } else {
@@ -7983,10 +8423,10 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
     if (this.strandedCallers !== null && this.strandedCallers !== undefined) {
       output.writeFieldBegin('strandedCallers', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.strandedCallers.length);
-      for (let iter260 in this.strandedCallers) {
-        if (this.strandedCallers.hasOwnProperty(iter260)) {
-          iter260 = this.strandedCallers[iter260];
-          iter260[Symbol.for("write")](output);
+      for (let iter294 in this.strandedCallers) {
+        if (this.strandedCallers.hasOwnProperty(iter294)) {
+          iter294 = this.strandedCallers[iter294];
+          iter294[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7995,10 +8435,10 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
     if (this.doubts !== null && this.doubts !== undefined) {
       output.writeFieldBegin('doubts', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.doubts.length);
-      for (let iter261 in this.doubts) {
-        if (this.doubts.hasOwnProperty(iter261)) {
-          iter261 = this.doubts[iter261];
-          iter261[Symbol.for("write")](output);
+      for (let iter295 in this.doubts) {
+        if (this.doubts.hasOwnProperty(iter295)) {
+          iter295 = this.doubts[iter295];
+          iter295[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -8012,10 +8452,10 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
     if (this.changedIds !== null && this.changedIds !== undefined) {
       output.writeFieldBegin('changedIds', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.changedIds.length);
-      for (let iter262 in this.changedIds) {
-        if (this.changedIds.hasOwnProperty(iter262)) {
-          iter262 = this.changedIds[iter262];
-          output.writeString(iter262);
+      for (let iter296 in this.changedIds) {
+        if (this.changedIds.hasOwnProperty(iter296)) {
+          iter296 = this.changedIds[iter296];
+          output.writeString(iter296);
         }
       }
       output.writeListEnd();
@@ -8234,12 +8674,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.added = [];
-          const _rtmp3264 = input.readListBegin();
-          const _size263 = _rtmp3264.size || 0;
-          for (let _i265 = 0; _i265 < _size263; ++_i265) {
-            let elem266 = null;
-            elem266 = input.readString();
-            this.added.push(elem266);
+          const _rtmp3298 = input.readListBegin();
+          const _size297 = _rtmp3298.size || 0;
+          for (let _i299 = 0; _i299 < _size297; ++_i299) {
+            let elem300 = null;
+            elem300 = input.readString();
+            this.added.push(elem300);
           }
           input.readListEnd();
         } else {
@@ -8249,12 +8689,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3268 = input.readListBegin();
-          const _size267 = _rtmp3268.size || 0;
-          for (let _i269 = 0; _i269 < _size267; ++_i269) {
-            let elem270 = null;
-            elem270 = input.readString();
-            this.removed.push(elem270);
+          const _rtmp3302 = input.readListBegin();
+          const _size301 = _rtmp3302.size || 0;
+          for (let _i303 = 0; _i303 < _size301; ++_i303) {
+            let elem304 = null;
+            elem304 = input.readString();
+            this.removed.push(elem304);
           }
           input.readListEnd();
         } else {
@@ -8299,12 +8739,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 8:
         if (ftype == Thrift.Type.LIST) {
           this.buckets = [];
-          const _rtmp3272 = input.readListBegin();
-          const _size271 = _rtmp3272.size || 0;
-          for (let _i273 = 0; _i273 < _size271; ++_i273) {
-            let elem274 = null;
-            elem274 = input.readI32();
-            this.buckets.push(elem274);
+          const _rtmp3306 = input.readListBegin();
+          const _size305 = _rtmp3306.size || 0;
+          for (let _i307 = 0; _i307 < _size305; ++_i307) {
+            let elem308 = null;
+            elem308 = input.readI32();
+            this.buckets.push(elem308);
           }
           input.readListEnd();
         } else {
@@ -8325,10 +8765,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.added !== null && this.added !== undefined) {
       output.writeFieldBegin('added', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.added.length);
-      for (let iter275 in this.added) {
-        if (this.added.hasOwnProperty(iter275)) {
-          iter275 = this.added[iter275];
-          output.writeString(iter275);
+      for (let iter309 in this.added) {
+        if (this.added.hasOwnProperty(iter309)) {
+          iter309 = this.added[iter309];
+          output.writeString(iter309);
         }
       }
       output.writeListEnd();
@@ -8337,10 +8777,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter276 in this.removed) {
-        if (this.removed.hasOwnProperty(iter276)) {
-          iter276 = this.removed[iter276];
-          output.writeString(iter276);
+      for (let iter310 in this.removed) {
+        if (this.removed.hasOwnProperty(iter310)) {
+          iter310 = this.removed[iter310];
+          output.writeString(iter310);
         }
       }
       output.writeListEnd();
@@ -8374,10 +8814,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.buckets !== null && this.buckets !== undefined) {
       output.writeFieldBegin('buckets', Thrift.Type.LIST, 8);
       output.writeListBegin(Thrift.Type.I32, this.buckets.length);
-      for (let iter277 in this.buckets) {
-        if (this.buckets.hasOwnProperty(iter277)) {
-          iter277 = this.buckets[iter277];
-          output.writeI32(iter277);
+      for (let iter311 in this.buckets) {
+        if (this.buckets.hasOwnProperty(iter311)) {
+          iter311 = this.buckets[iter311];
+          output.writeI32(iter311);
         }
       }
       output.writeListEnd();
@@ -8420,12 +8860,12 @@ const WatchTarget = module.exports.WatchTarget = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.serviceTags = [];
-          const _rtmp3279 = input.readListBegin();
-          const _size278 = _rtmp3279.size || 0;
-          for (let _i280 = 0; _i280 < _size278; ++_i280) {
-            let elem281 = null;
-            elem281 = input.readString();
-            this.serviceTags.push(elem281);
+          const _rtmp3313 = input.readListBegin();
+          const _size312 = _rtmp3313.size || 0;
+          for (let _i314 = 0; _i314 < _size312; ++_i314) {
+            let elem315 = null;
+            elem315 = input.readString();
+            this.serviceTags.push(elem315);
           }
           input.readListEnd();
         } else {
@@ -8462,10 +8902,10 @@ const WatchTarget = module.exports.WatchTarget = class {
     if (this.serviceTags !== null && this.serviceTags !== undefined) {
       output.writeFieldBegin('serviceTags', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.serviceTags.length);
-      for (let iter282 in this.serviceTags) {
-        if (this.serviceTags.hasOwnProperty(iter282)) {
-          iter282 = this.serviceTags[iter282];
-          output.writeString(iter282);
+      for (let iter316 in this.serviceTags) {
+        if (this.serviceTags.hasOwnProperty(iter316)) {
+          iter316 = this.serviceTags[iter316];
+          output.writeString(iter316);
         }
       }
       output.writeListEnd();
@@ -8536,12 +8976,12 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.instanceIds = [];
-          const _rtmp3284 = input.readListBegin();
-          const _size283 = _rtmp3284.size || 0;
-          for (let _i285 = 0; _i285 < _size283; ++_i285) {
-            let elem286 = null;
-            elem286 = input.readString();
-            this.instanceIds.push(elem286);
+          const _rtmp3318 = input.readListBegin();
+          const _size317 = _rtmp3318.size || 0;
+          for (let _i319 = 0; _i319 < _size317; ++_i319) {
+            let elem320 = null;
+            elem320 = input.readString();
+            this.instanceIds.push(elem320);
           }
           input.readListEnd();
         } else {
@@ -8589,14 +9029,14 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
         case 15:
         if (ftype == Thrift.Type.MAP) {
           this.listedUnder = {};
-          const _rtmp3288 = input.readMapBegin();
-          const _size287 = _rtmp3288.size || 0;
-          for (let _i289 = 0; _i289 < _size287; ++_i289) {
-            let key290 = null;
-            let val291 = null;
-            key290 = input.readString();
-            val291 = input.readString();
-            Object.defineProperty(this.listedUnder, key290, { value: val291, configurable: true, enumerable: true, writable: true });
+          const _rtmp3322 = input.readMapBegin();
+          const _size321 = _rtmp3322.size || 0;
+          for (let _i323 = 0; _i323 < _size321; ++_i323) {
+            let key324 = null;
+            let val325 = null;
+            key324 = input.readString();
+            val325 = input.readString();
+            Object.defineProperty(this.listedUnder, key324, { value: val325, configurable: true, enumerable: true, writable: true });
           }
           input.readMapEnd();
         } else {
@@ -8617,10 +9057,10 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
     if (this.instanceIds !== null && this.instanceIds !== undefined) {
       output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
-      for (let iter292 in this.instanceIds) {
-        if (this.instanceIds.hasOwnProperty(iter292)) {
-          iter292 = this.instanceIds[iter292];
-          output.writeString(iter292);
+      for (let iter326 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter326)) {
+          iter326 = this.instanceIds[iter326];
+          output.writeString(iter326);
         }
       }
       output.writeListEnd();
@@ -8654,11 +9094,11 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
     if (this.listedUnder !== null && this.listedUnder !== undefined) {
       output.writeFieldBegin('listedUnder', Thrift.Type.MAP, 15);
       output.writeMapBegin(Thrift.Type.STRING, Thrift.Type.STRING, Thrift.objectLength(this.listedUnder));
-      for (let kiter293 in this.listedUnder) {
-        if (Object.hasOwn(this.listedUnder, kiter293)) {
-          let viter294 = this.listedUnder[kiter293];
-          output.writeString(kiter293);
-          output.writeString(viter294);
+      for (let kiter327 in this.listedUnder) {
+        if (Object.hasOwn(this.listedUnder, kiter327)) {
+          let viter328 = this.listedUnder[kiter327];
+          output.writeString(kiter327);
+          output.writeString(viter328);
         }
       }
       output.writeMapEnd();
@@ -8913,13 +9353,13 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.ranges = [];
-          const _rtmp3296 = input.readListBegin();
-          const _size295 = _rtmp3296.size || 0;
-          for (let _i297 = 0; _i297 < _size295; ++_i297) {
-            let elem298 = null;
-            elem298 = new ttypes.RowRange();
-            elem298[Symbol.for("read")](input);
-            this.ranges.push(elem298);
+          const _rtmp3330 = input.readListBegin();
+          const _size329 = _rtmp3330.size || 0;
+          for (let _i331 = 0; _i331 < _size329; ++_i331) {
+            let elem332 = null;
+            elem332 = new ttypes.RowRange();
+            elem332[Symbol.for("read")](input);
+            this.ranges.push(elem332);
           }
           input.readListEnd();
         } else {
@@ -8929,12 +9369,12 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3300 = input.readListBegin();
-          const _size299 = _rtmp3300.size || 0;
-          for (let _i301 = 0; _i301 < _size299; ++_i301) {
-            let elem302 = null;
-            elem302 = input.readString();
-            this.removed.push(elem302);
+          const _rtmp3334 = input.readListBegin();
+          const _size333 = _rtmp3334.size || 0;
+          for (let _i335 = 0; _i335 < _size333; ++_i335) {
+            let elem336 = null;
+            elem336 = input.readString();
+            this.removed.push(elem336);
           }
           input.readListEnd();
         } else {
@@ -8965,10 +9405,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.ranges !== null && this.ranges !== undefined) {
       output.writeFieldBegin('ranges', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRUCT, this.ranges.length);
-      for (let iter303 in this.ranges) {
-        if (this.ranges.hasOwnProperty(iter303)) {
-          iter303 = this.ranges[iter303];
-          iter303[Symbol.for("write")](output);
+      for (let iter337 in this.ranges) {
+        if (this.ranges.hasOwnProperty(iter337)) {
+          iter337 = this.ranges[iter337];
+          iter337[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -8977,10 +9417,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter304 in this.removed) {
-        if (this.removed.hasOwnProperty(iter304)) {
-          iter304 = this.removed[iter304];
-          output.writeString(iter304);
+      for (let iter338 in this.removed) {
+        if (this.removed.hasOwnProperty(iter338)) {
+          iter338 = this.removed[iter338];
+          output.writeString(iter338);
         }
       }
       output.writeListEnd();
@@ -9505,12 +9945,12 @@ const OntologyEffect = module.exports.OntologyEffect = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.examples = [];
-          const _rtmp3306 = input.readListBegin();
-          const _size305 = _rtmp3306.size || 0;
-          for (let _i307 = 0; _i307 < _size305; ++_i307) {
-            let elem308 = null;
-            elem308 = input.readString();
-            this.examples.push(elem308);
+          const _rtmp3340 = input.readListBegin();
+          const _size339 = _rtmp3340.size || 0;
+          for (let _i341 = 0; _i341 < _size339; ++_i341) {
+            let elem342 = null;
+            elem342 = input.readString();
+            this.examples.push(elem342);
           }
           input.readListEnd();
         } else {
@@ -9541,10 +9981,10 @@ const OntologyEffect = module.exports.OntologyEffect = class {
     if (this.examples !== null && this.examples !== undefined) {
       output.writeFieldBegin('examples', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.examples.length);
-      for (let iter309 in this.examples) {
-        if (this.examples.hasOwnProperty(iter309)) {
-          iter309 = this.examples[iter309];
-          output.writeString(iter309);
+      for (let iter343 in this.examples) {
+        if (this.examples.hasOwnProperty(iter343)) {
+          iter343 = this.examples[iter343];
+          output.writeString(iter343);
         }
       }
       output.writeListEnd();
@@ -9678,12 +10118,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 6:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3311 = input.readListBegin();
-          const _size310 = _rtmp3311.size || 0;
-          for (let _i312 = 0; _i312 < _size310; ++_i312) {
-            let elem313 = null;
-            elem313 = input.readString();
-            this.services.push(elem313);
+          const _rtmp3345 = input.readListBegin();
+          const _size344 = _rtmp3345.size || 0;
+          for (let _i346 = 0; _i346 < _size344; ++_i346) {
+            let elem347 = null;
+            elem347 = input.readString();
+            this.services.push(elem347);
           }
           input.readListEnd();
         } else {
@@ -9693,12 +10133,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 7:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3315 = input.readListBegin();
-          const _size314 = _rtmp3315.size || 0;
-          for (let _i316 = 0; _i316 < _size314; ++_i316) {
-            let elem317 = null;
-            elem317 = input.readString();
-            this.tokens.push(elem317);
+          const _rtmp3349 = input.readListBegin();
+          const _size348 = _rtmp3349.size || 0;
+          for (let _i350 = 0; _i350 < _size348; ++_i350) {
+            let elem351 = null;
+            elem351 = input.readString();
+            this.tokens.push(elem351);
           }
           input.readListEnd();
         } else {
@@ -9708,12 +10148,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 8:
         if (ftype == Thrift.Type.LIST) {
           this.watches = [];
-          const _rtmp3319 = input.readListBegin();
-          const _size318 = _rtmp3319.size || 0;
-          for (let _i320 = 0; _i320 < _size318; ++_i320) {
-            let elem321 = null;
-            elem321 = input.readString();
-            this.watches.push(elem321);
+          const _rtmp3353 = input.readListBegin();
+          const _size352 = _rtmp3353.size || 0;
+          for (let _i354 = 0; _i354 < _size352; ++_i354) {
+            let elem355 = null;
+            elem355 = input.readString();
+            this.watches.push(elem355);
           }
           input.readListEnd();
         } else {
@@ -9723,12 +10163,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.callers = [];
-          const _rtmp3323 = input.readListBegin();
-          const _size322 = _rtmp3323.size || 0;
-          for (let _i324 = 0; _i324 < _size322; ++_i324) {
-            let elem325 = null;
-            elem325 = input.readString();
-            this.callers.push(elem325);
+          const _rtmp3357 = input.readListBegin();
+          const _size356 = _rtmp3357.size || 0;
+          for (let _i358 = 0; _i358 < _size356; ++_i358) {
+            let elem359 = null;
+            elem359 = input.readString();
+            this.callers.push(elem359);
           }
           input.readListEnd();
         } else {
@@ -9802,10 +10242,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 6);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter326 in this.services) {
-        if (this.services.hasOwnProperty(iter326)) {
-          iter326 = this.services[iter326];
-          output.writeString(iter326);
+      for (let iter360 in this.services) {
+        if (this.services.hasOwnProperty(iter360)) {
+          iter360 = this.services[iter360];
+          output.writeString(iter360);
         }
       }
       output.writeListEnd();
@@ -9814,10 +10254,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 7);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter327 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter327)) {
-          iter327 = this.tokens[iter327];
-          output.writeString(iter327);
+      for (let iter361 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter361)) {
+          iter361 = this.tokens[iter361];
+          output.writeString(iter361);
         }
       }
       output.writeListEnd();
@@ -9826,10 +10266,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.watches !== null && this.watches !== undefined) {
       output.writeFieldBegin('watches', Thrift.Type.LIST, 8);
       output.writeListBegin(Thrift.Type.STRING, this.watches.length);
-      for (let iter328 in this.watches) {
-        if (this.watches.hasOwnProperty(iter328)) {
-          iter328 = this.watches[iter328];
-          output.writeString(iter328);
+      for (let iter362 in this.watches) {
+        if (this.watches.hasOwnProperty(iter362)) {
+          iter362 = this.watches[iter362];
+          output.writeString(iter362);
         }
       }
       output.writeListEnd();
@@ -9838,10 +10278,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.callers !== null && this.callers !== undefined) {
       output.writeFieldBegin('callers', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRING, this.callers.length);
-      for (let iter329 in this.callers) {
-        if (this.callers.hasOwnProperty(iter329)) {
-          iter329 = this.callers[iter329];
-          output.writeString(iter329);
+      for (let iter363 in this.callers) {
+        if (this.callers.hasOwnProperty(iter363)) {
+          iter363 = this.callers[iter363];
+          output.writeString(iter363);
         }
       }
       output.writeListEnd();
@@ -9929,13 +10369,13 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.changes = [];
-          const _rtmp3331 = input.readListBegin();
-          const _size330 = _rtmp3331.size || 0;
-          for (let _i332 = 0; _i332 < _size330; ++_i332) {
-            let elem333 = null;
-            elem333 = new ttypes.ImpactChange();
-            elem333[Symbol.for("read")](input);
-            this.changes.push(elem333);
+          const _rtmp3365 = input.readListBegin();
+          const _size364 = _rtmp3365.size || 0;
+          for (let _i366 = 0; _i366 < _size364; ++_i366) {
+            let elem367 = null;
+            elem367 = new ttypes.ImpactChange();
+            elem367[Symbol.for("read")](input);
+            this.changes.push(elem367);
           }
           input.readListEnd();
         } else {
@@ -9959,12 +10399,12 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.incomplete = [];
-          const _rtmp3335 = input.readListBegin();
-          const _size334 = _rtmp3335.size || 0;
-          for (let _i336 = 0; _i336 < _size334; ++_i336) {
-            let elem337 = null;
-            elem337 = input.readString();
-            this.incomplete.push(elem337);
+          const _rtmp3369 = input.readListBegin();
+          const _size368 = _rtmp3369.size || 0;
+          for (let _i370 = 0; _i370 < _size368; ++_i370) {
+            let elem371 = null;
+            elem371 = input.readString();
+            this.incomplete.push(elem371);
           }
           input.readListEnd();
         } else {
@@ -9990,10 +10430,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.changes !== null && this.changes !== undefined) {
       output.writeFieldBegin('changes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.changes.length);
-      for (let iter338 in this.changes) {
-        if (this.changes.hasOwnProperty(iter338)) {
-          iter338 = this.changes[iter338];
-          iter338[Symbol.for("write")](output);
+      for (let iter372 in this.changes) {
+        if (this.changes.hasOwnProperty(iter372)) {
+          iter372 = this.changes[iter372];
+          iter372[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10012,10 +10452,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.incomplete !== null && this.incomplete !== undefined) {
       output.writeFieldBegin('incomplete', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.incomplete.length);
-      for (let iter339 in this.incomplete) {
-        if (this.incomplete.hasOwnProperty(iter339)) {
-          iter339 = this.incomplete[iter339];
-          output.writeString(iter339);
+      for (let iter373 in this.incomplete) {
+        if (this.incomplete.hasOwnProperty(iter373)) {
+          iter373 = this.incomplete[iter373];
+          output.writeString(iter373);
         }
       }
       output.writeListEnd();
@@ -10082,12 +10522,12 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3341 = input.readListBegin();
-          const _size340 = _rtmp3341.size || 0;
-          for (let _i342 = 0; _i342 < _size340; ++_i342) {
-            let elem343 = null;
-            elem343 = input.readString();
-            this.warnings.push(elem343);
+          const _rtmp3375 = input.readListBegin();
+          const _size374 = _rtmp3375.size || 0;
+          for (let _i376 = 0; _i376 < _size374; ++_i376) {
+            let elem377 = null;
+            elem377 = input.readString();
+            this.warnings.push(elem377);
           }
           input.readListEnd();
         } else {
@@ -10143,10 +10583,10 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter344 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter344)) {
-          iter344 = this.warnings[iter344];
-          output.writeString(iter344);
+      for (let iter378 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter378)) {
+          iter378 = this.warnings[iter378];
+          output.writeString(iter378);
         }
       }
       output.writeListEnd();
@@ -10311,12 +10751,12 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
         case 11:
         if (ftype == Thrift.Type.LIST) {
           this.ignoreCallers = [];
-          const _rtmp3346 = input.readListBegin();
-          const _size345 = _rtmp3346.size || 0;
-          for (let _i347 = 0; _i347 < _size345; ++_i347) {
-            let elem348 = null;
-            elem348 = input.readString();
-            this.ignoreCallers.push(elem348);
+          const _rtmp3380 = input.readListBegin();
+          const _size379 = _rtmp3380.size || 0;
+          for (let _i381 = 0; _i381 < _size379; ++_i381) {
+            let elem382 = null;
+            elem382 = input.readString();
+            this.ignoreCallers.push(elem382);
           }
           input.readListEnd();
         } else {
@@ -10396,10 +10836,10 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
     if (this.ignoreCallers !== null && this.ignoreCallers !== undefined) {
       output.writeFieldBegin('ignoreCallers', Thrift.Type.LIST, 11);
       output.writeListBegin(Thrift.Type.STRING, this.ignoreCallers.length);
-      for (let iter349 in this.ignoreCallers) {
-        if (this.ignoreCallers.hasOwnProperty(iter349)) {
-          iter349 = this.ignoreCallers[iter349];
-          output.writeString(iter349);
+      for (let iter383 in this.ignoreCallers) {
+        if (this.ignoreCallers.hasOwnProperty(iter383)) {
+          iter383 = this.ignoreCallers[iter383];
+          output.writeString(iter383);
         }
       }
       output.writeListEnd();
@@ -10721,12 +11161,12 @@ const FormerName = module.exports.FormerName = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3351 = input.readListBegin();
-          const _size350 = _rtmp3351.size || 0;
-          for (let _i352 = 0; _i352 < _size350; ++_i352) {
-            let elem353 = null;
-            elem353 = input.readString();
-            this.services.push(elem353);
+          const _rtmp3385 = input.readListBegin();
+          const _size384 = _rtmp3385.size || 0;
+          for (let _i386 = 0; _i386 < _size384; ++_i386) {
+            let elem387 = null;
+            elem387 = input.readString();
+            this.services.push(elem387);
           }
           input.readListEnd();
         } else {
@@ -10752,10 +11192,10 @@ const FormerName = module.exports.FormerName = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter354 in this.services) {
-        if (this.services.hasOwnProperty(iter354)) {
-          iter354 = this.services[iter354];
-          output.writeString(iter354);
+      for (let iter388 in this.services) {
+        if (this.services.hasOwnProperty(iter388)) {
+          iter388 = this.services[iter388];
+          output.writeString(iter388);
         }
       }
       output.writeListEnd();
@@ -10848,12 +11288,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.synonyms = [];
-          const _rtmp3356 = input.readListBegin();
-          const _size355 = _rtmp3356.size || 0;
-          for (let _i357 = 0; _i357 < _size355; ++_i357) {
-            let elem358 = null;
-            elem358 = input.readString();
-            this.synonyms.push(elem358);
+          const _rtmp3390 = input.readListBegin();
+          const _size389 = _rtmp3390.size || 0;
+          for (let _i391 = 0; _i391 < _size389; ++_i391) {
+            let elem392 = null;
+            elem392 = input.readString();
+            this.synonyms.push(elem392);
           }
           input.readListEnd();
         } else {
@@ -10863,12 +11303,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.parents = [];
-          const _rtmp3360 = input.readListBegin();
-          const _size359 = _rtmp3360.size || 0;
-          for (let _i361 = 0; _i361 < _size359; ++_i361) {
-            let elem362 = null;
-            elem362 = input.readString();
-            this.parents.push(elem362);
+          const _rtmp3394 = input.readListBegin();
+          const _size393 = _rtmp3394.size || 0;
+          for (let _i395 = 0; _i395 < _size393; ++_i395) {
+            let elem396 = null;
+            elem396 = input.readString();
+            this.parents.push(elem396);
           }
           input.readListEnd();
         } else {
@@ -10878,12 +11318,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.children = [];
-          const _rtmp3364 = input.readListBegin();
-          const _size363 = _rtmp3364.size || 0;
-          for (let _i365 = 0; _i365 < _size363; ++_i365) {
-            let elem366 = null;
-            elem366 = input.readString();
-            this.children.push(elem366);
+          const _rtmp3398 = input.readListBegin();
+          const _size397 = _rtmp3398.size || 0;
+          for (let _i399 = 0; _i399 < _size397; ++_i399) {
+            let elem400 = null;
+            elem400 = input.readString();
+            this.children.push(elem400);
           }
           input.readListEnd();
         } else {
@@ -10914,13 +11354,13 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.was = [];
-          const _rtmp3368 = input.readListBegin();
-          const _size367 = _rtmp3368.size || 0;
-          for (let _i369 = 0; _i369 < _size367; ++_i369) {
-            let elem370 = null;
-            elem370 = new ttypes.FormerName();
-            elem370[Symbol.for("read")](input);
-            this.was.push(elem370);
+          const _rtmp3402 = input.readListBegin();
+          const _size401 = _rtmp3402.size || 0;
+          for (let _i403 = 0; _i403 < _size401; ++_i403) {
+            let elem404 = null;
+            elem404 = new ttypes.FormerName();
+            elem404[Symbol.for("read")](input);
+            this.was.push(elem404);
           }
           input.readListEnd();
         } else {
@@ -10951,10 +11391,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.synonyms !== null && this.synonyms !== undefined) {
       output.writeFieldBegin('synonyms', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.synonyms.length);
-      for (let iter371 in this.synonyms) {
-        if (this.synonyms.hasOwnProperty(iter371)) {
-          iter371 = this.synonyms[iter371];
-          output.writeString(iter371);
+      for (let iter405 in this.synonyms) {
+        if (this.synonyms.hasOwnProperty(iter405)) {
+          iter405 = this.synonyms[iter405];
+          output.writeString(iter405);
         }
       }
       output.writeListEnd();
@@ -10963,10 +11403,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.parents !== null && this.parents !== undefined) {
       output.writeFieldBegin('parents', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.parents.length);
-      for (let iter372 in this.parents) {
-        if (this.parents.hasOwnProperty(iter372)) {
-          iter372 = this.parents[iter372];
-          output.writeString(iter372);
+      for (let iter406 in this.parents) {
+        if (this.parents.hasOwnProperty(iter406)) {
+          iter406 = this.parents[iter406];
+          output.writeString(iter406);
         }
       }
       output.writeListEnd();
@@ -10975,10 +11415,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.children !== null && this.children !== undefined) {
       output.writeFieldBegin('children', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.children.length);
-      for (let iter373 in this.children) {
-        if (this.children.hasOwnProperty(iter373)) {
-          iter373 = this.children[iter373];
-          output.writeString(iter373);
+      for (let iter407 in this.children) {
+        if (this.children.hasOwnProperty(iter407)) {
+          iter407 = this.children[iter407];
+          output.writeString(iter407);
         }
       }
       output.writeListEnd();
@@ -11002,10 +11442,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.was !== null && this.was !== undefined) {
       output.writeFieldBegin('was', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.was.length);
-      for (let iter374 in this.was) {
-        if (this.was.hasOwnProperty(iter374)) {
-          iter374 = this.was[iter374];
-          iter374[Symbol.for("write")](output);
+      for (let iter408 in this.was) {
+        if (this.was.hasOwnProperty(iter408)) {
+          iter408 = this.was[iter408];
+          iter408[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11056,13 +11496,13 @@ const ConceptList = module.exports.ConceptList = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3376 = input.readListBegin();
-          const _size375 = _rtmp3376.size || 0;
-          for (let _i377 = 0; _i377 < _size375; ++_i377) {
-            let elem378 = null;
-            elem378 = new ttypes.ConceptSummary();
-            elem378[Symbol.for("read")](input);
-            this.concepts.push(elem378);
+          const _rtmp3410 = input.readListBegin();
+          const _size409 = _rtmp3410.size || 0;
+          for (let _i411 = 0; _i411 < _size409; ++_i411) {
+            let elem412 = null;
+            elem412 = new ttypes.ConceptSummary();
+            elem412[Symbol.for("read")](input);
+            this.concepts.push(elem412);
           }
           input.readListEnd();
         } else {
@@ -11104,10 +11544,10 @@ const ConceptList = module.exports.ConceptList = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.concepts.length);
-      for (let iter379 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter379)) {
-          iter379 = this.concepts[iter379];
-          iter379[Symbol.for("write")](output);
+      for (let iter413 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter413)) {
+          iter413 = this.concepts[iter413];
+          iter413[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11273,12 +11713,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.names = [];
-          const _rtmp3381 = input.readListBegin();
-          const _size380 = _rtmp3381.size || 0;
-          for (let _i382 = 0; _i382 < _size380; ++_i382) {
-            let elem383 = null;
-            elem383 = input.readString();
-            this.names.push(elem383);
+          const _rtmp3415 = input.readListBegin();
+          const _size414 = _rtmp3415.size || 0;
+          for (let _i416 = 0; _i416 < _size414; ++_i416) {
+            let elem417 = null;
+            elem417 = input.readString();
+            this.names.push(elem417);
           }
           input.readListEnd();
         } else {
@@ -11288,12 +11728,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.namePrefixes = [];
-          const _rtmp3385 = input.readListBegin();
-          const _size384 = _rtmp3385.size || 0;
-          for (let _i386 = 0; _i386 < _size384; ++_i386) {
-            let elem387 = null;
-            elem387 = input.readString();
-            this.namePrefixes.push(elem387);
+          const _rtmp3419 = input.readListBegin();
+          const _size418 = _rtmp3419.size || 0;
+          for (let _i420 = 0; _i420 < _size418; ++_i420) {
+            let elem421 = null;
+            elem421 = input.readString();
+            this.namePrefixes.push(elem421);
           }
           input.readListEnd();
         } else {
@@ -11303,12 +11743,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.tagPrefixes = [];
-          const _rtmp3389 = input.readListBegin();
-          const _size388 = _rtmp3389.size || 0;
-          for (let _i390 = 0; _i390 < _size388; ++_i390) {
-            let elem391 = null;
-            elem391 = input.readString();
-            this.tagPrefixes.push(elem391);
+          const _rtmp3423 = input.readListBegin();
+          const _size422 = _rtmp3423.size || 0;
+          for (let _i424 = 0; _i424 < _size422; ++_i424) {
+            let elem425 = null;
+            elem425 = input.readString();
+            this.tagPrefixes.push(elem425);
           }
           input.readListEnd();
         } else {
@@ -11318,12 +11758,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3393 = input.readListBegin();
-          const _size392 = _rtmp3393.size || 0;
-          for (let _i394 = 0; _i394 < _size392; ++_i394) {
-            let elem395 = null;
-            elem395 = input.readString();
-            this.concepts.push(elem395);
+          const _rtmp3427 = input.readListBegin();
+          const _size426 = _rtmp3427.size || 0;
+          for (let _i428 = 0; _i428 < _size426; ++_i428) {
+            let elem429 = null;
+            elem429 = input.readString();
+            this.concepts.push(elem429);
           }
           input.readListEnd();
         } else {
@@ -11344,10 +11784,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.names !== null && this.names !== undefined) {
       output.writeFieldBegin('names', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.names.length);
-      for (let iter396 in this.names) {
-        if (this.names.hasOwnProperty(iter396)) {
-          iter396 = this.names[iter396];
-          output.writeString(iter396);
+      for (let iter430 in this.names) {
+        if (this.names.hasOwnProperty(iter430)) {
+          iter430 = this.names[iter430];
+          output.writeString(iter430);
         }
       }
       output.writeListEnd();
@@ -11356,10 +11796,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.namePrefixes !== null && this.namePrefixes !== undefined) {
       output.writeFieldBegin('namePrefixes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.namePrefixes.length);
-      for (let iter397 in this.namePrefixes) {
-        if (this.namePrefixes.hasOwnProperty(iter397)) {
-          iter397 = this.namePrefixes[iter397];
-          output.writeString(iter397);
+      for (let iter431 in this.namePrefixes) {
+        if (this.namePrefixes.hasOwnProperty(iter431)) {
+          iter431 = this.namePrefixes[iter431];
+          output.writeString(iter431);
         }
       }
       output.writeListEnd();
@@ -11368,10 +11808,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.tagPrefixes !== null && this.tagPrefixes !== undefined) {
       output.writeFieldBegin('tagPrefixes', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.tagPrefixes.length);
-      for (let iter398 in this.tagPrefixes) {
-        if (this.tagPrefixes.hasOwnProperty(iter398)) {
-          iter398 = this.tagPrefixes[iter398];
-          output.writeString(iter398);
+      for (let iter432 in this.tagPrefixes) {
+        if (this.tagPrefixes.hasOwnProperty(iter432)) {
+          iter432 = this.tagPrefixes[iter432];
+          output.writeString(iter432);
         }
       }
       output.writeListEnd();
@@ -11380,10 +11820,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.concepts.length);
-      for (let iter399 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter399)) {
-          iter399 = this.concepts[iter399];
-          output.writeString(iter399);
+      for (let iter433 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter433)) {
+          iter433 = this.concepts[iter433];
+          output.writeString(iter433);
         }
       }
       output.writeListEnd();
@@ -11432,12 +11872,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3401 = input.readListBegin();
-          const _size400 = _rtmp3401.size || 0;
-          for (let _i402 = 0; _i402 < _size400; ++_i402) {
-            let elem403 = null;
-            elem403 = input.readI32();
-            this.scopes.push(elem403);
+          const _rtmp3435 = input.readListBegin();
+          const _size434 = _rtmp3435.size || 0;
+          for (let _i436 = 0; _i436 < _size434; ++_i436) {
+            let elem437 = null;
+            elem437 = input.readI32();
+            this.scopes.push(elem437);
           }
           input.readListEnd();
         } else {
@@ -11455,12 +11895,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.namespaces = [];
-          const _rtmp3405 = input.readListBegin();
-          const _size404 = _rtmp3405.size || 0;
-          for (let _i406 = 0; _i406 < _size404; ++_i406) {
-            let elem407 = null;
-            elem407 = input.readString();
-            this.namespaces.push(elem407);
+          const _rtmp3439 = input.readListBegin();
+          const _size438 = _rtmp3439.size || 0;
+          for (let _i440 = 0; _i440 < _size438; ++_i440) {
+            let elem441 = null;
+            elem441 = input.readString();
+            this.namespaces.push(elem441);
           }
           input.readListEnd();
         } else {
@@ -11470,12 +11910,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.tags = [];
-          const _rtmp3409 = input.readListBegin();
-          const _size408 = _rtmp3409.size || 0;
-          for (let _i410 = 0; _i410 < _size408; ++_i410) {
-            let elem411 = null;
-            elem411 = input.readString();
-            this.tags.push(elem411);
+          const _rtmp3443 = input.readListBegin();
+          const _size442 = _rtmp3443.size || 0;
+          for (let _i444 = 0; _i444 < _size442; ++_i444) {
+            let elem445 = null;
+            elem445 = input.readString();
+            this.tags.push(elem445);
           }
           input.readListEnd();
         } else {
@@ -11496,10 +11936,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter412 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter412)) {
-          iter412 = this.scopes[iter412];
-          output.writeI32(iter412);
+      for (let iter446 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter446)) {
+          iter446 = this.scopes[iter446];
+          output.writeI32(iter446);
         }
       }
       output.writeListEnd();
@@ -11513,10 +11953,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.namespaces !== null && this.namespaces !== undefined) {
       output.writeFieldBegin('namespaces', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.namespaces.length);
-      for (let iter413 in this.namespaces) {
-        if (this.namespaces.hasOwnProperty(iter413)) {
-          iter413 = this.namespaces[iter413];
-          output.writeString(iter413);
+      for (let iter447 in this.namespaces) {
+        if (this.namespaces.hasOwnProperty(iter447)) {
+          iter447 = this.namespaces[iter447];
+          output.writeString(iter447);
         }
       }
       output.writeListEnd();
@@ -11525,10 +11965,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.tags !== null && this.tags !== undefined) {
       output.writeFieldBegin('tags', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.tags.length);
-      for (let iter414 in this.tags) {
-        if (this.tags.hasOwnProperty(iter414)) {
-          iter414 = this.tags[iter414];
-          output.writeString(iter414);
+      for (let iter448 in this.tags) {
+        if (this.tags.hasOwnProperty(iter448)) {
+          iter448 = this.tags[iter448];
+          output.writeString(iter448);
         }
       }
       output.writeListEnd();
@@ -11585,12 +12025,12 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3416 = input.readListBegin();
-          const _size415 = _rtmp3416.size || 0;
-          for (let _i417 = 0; _i417 < _size415; ++_i417) {
-            let elem418 = null;
-            elem418 = input.readI32();
-            this.scopes.push(elem418);
+          const _rtmp3450 = input.readListBegin();
+          const _size449 = _rtmp3450.size || 0;
+          for (let _i451 = 0; _i451 < _size449; ++_i451) {
+            let elem452 = null;
+            elem452 = input.readI32();
+            this.scopes.push(elem452);
           }
           input.readListEnd();
         } else {
@@ -11622,13 +12062,13 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3420 = input.readListBegin();
-          const _size419 = _rtmp3420.size || 0;
-          for (let _i421 = 0; _i421 < _size419; ++_i421) {
-            let elem422 = null;
-            elem422 = new ttypes.TokenRule();
-            elem422[Symbol.for("read")](input);
-            this.rules.push(elem422);
+          const _rtmp3454 = input.readListBegin();
+          const _size453 = _rtmp3454.size || 0;
+          for (let _i455 = 0; _i455 < _size453; ++_i455) {
+            let elem456 = null;
+            elem456 = new ttypes.TokenRule();
+            elem456[Symbol.for("read")](input);
+            this.rules.push(elem456);
           }
           input.readListEnd();
         } else {
@@ -11657,10 +12097,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter423 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter423)) {
-          iter423 = this.scopes[iter423];
-          output.writeI32(iter423);
+      for (let iter457 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter457)) {
+          iter457 = this.scopes[iter457];
+          output.writeI32(iter457);
         }
       }
       output.writeListEnd();
@@ -11684,10 +12124,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter424 in this.rules) {
-        if (this.rules.hasOwnProperty(iter424)) {
-          iter424 = this.rules[iter424];
-          iter424[Symbol.for("write")](output);
+      for (let iter458 in this.rules) {
+        if (this.rules.hasOwnProperty(iter458)) {
+          iter458 = this.rules[iter458];
+          iter458[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11784,12 +12224,12 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3426 = input.readListBegin();
-          const _size425 = _rtmp3426.size || 0;
-          for (let _i427 = 0; _i427 < _size425; ++_i427) {
-            let elem428 = null;
-            elem428 = input.readI32();
-            this.scopes.push(elem428);
+          const _rtmp3460 = input.readListBegin();
+          const _size459 = _rtmp3460.size || 0;
+          for (let _i461 = 0; _i461 < _size459; ++_i461) {
+            let elem462 = null;
+            elem462 = input.readI32();
+            this.scopes.push(elem462);
           }
           input.readListEnd();
         } else {
@@ -11842,13 +12282,13 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3430 = input.readListBegin();
-          const _size429 = _rtmp3430.size || 0;
-          for (let _i431 = 0; _i431 < _size429; ++_i431) {
-            let elem432 = null;
-            elem432 = new ttypes.TokenRule();
-            elem432[Symbol.for("read")](input);
-            this.rules.push(elem432);
+          const _rtmp3464 = input.readListBegin();
+          const _size463 = _rtmp3464.size || 0;
+          for (let _i465 = 0; _i465 < _size463; ++_i465) {
+            let elem466 = null;
+            elem466 = new ttypes.TokenRule();
+            elem466[Symbol.for("read")](input);
+            this.rules.push(elem466);
           }
           input.readListEnd();
         } else {
@@ -11888,10 +12328,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter433 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter433)) {
-          iter433 = this.scopes[iter433];
-          output.writeI32(iter433);
+      for (let iter467 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter467)) {
+          iter467 = this.scopes[iter467];
+          output.writeI32(iter467);
         }
       }
       output.writeListEnd();
@@ -11930,10 +12370,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter434 in this.rules) {
-        if (this.rules.hasOwnProperty(iter434)) {
-          iter434 = this.rules[iter434];
-          iter434[Symbol.for("write")](output);
+      for (let iter468 in this.rules) {
+        if (this.rules.hasOwnProperty(iter468)) {
+          iter468 = this.rules[iter468];
+          iter468[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -12007,12 +12447,12 @@ const NewToken = module.exports.NewToken = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3436 = input.readListBegin();
-          const _size435 = _rtmp3436.size || 0;
-          for (let _i437 = 0; _i437 < _size435; ++_i437) {
-            let elem438 = null;
-            elem438 = input.readString();
-            this.warnings.push(elem438);
+          const _rtmp3470 = input.readListBegin();
+          const _size469 = _rtmp3470.size || 0;
+          for (let _i471 = 0; _i471 < _size469; ++_i471) {
+            let elem472 = null;
+            elem472 = input.readString();
+            this.warnings.push(elem472);
           }
           input.readListEnd();
         } else {
@@ -12043,10 +12483,10 @@ const NewToken = module.exports.NewToken = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter439 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter439)) {
-          iter439 = this.warnings[iter439];
-          output.writeString(iter439);
+      for (let iter473 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter473)) {
+          iter473 = this.warnings[iter473];
+          output.writeString(iter473);
         }
       }
       output.writeListEnd();
@@ -12166,12 +12606,12 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.fallback = [];
-          const _rtmp3441 = input.readListBegin();
-          const _size440 = _rtmp3441.size || 0;
-          for (let _i442 = 0; _i442 < _size440; ++_i442) {
-            let elem443 = null;
-            elem443 = input.readString();
-            this.fallback.push(elem443);
+          const _rtmp3475 = input.readListBegin();
+          const _size474 = _rtmp3475.size || 0;
+          for (let _i476 = 0; _i476 < _size474; ++_i476) {
+            let elem477 = null;
+            elem477 = input.readString();
+            this.fallback.push(elem477);
           }
           input.readListEnd();
         } else {
@@ -12204,10 +12644,10 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
     if (this.fallback !== null && this.fallback !== undefined) {
       output.writeFieldBegin('fallback', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.fallback.length);
-      for (let iter444 in this.fallback) {
-        if (this.fallback.hasOwnProperty(iter444)) {
-          iter444 = this.fallback[iter444];
-          output.writeString(iter444);
+      for (let iter478 in this.fallback) {
+        if (this.fallback.hasOwnProperty(iter478)) {
+          iter478 = this.fallback[iter478];
+          output.writeString(iter478);
         }
       }
       output.writeListEnd();
@@ -12585,13 +13025,13 @@ const PersistentListing = module.exports.PersistentListing = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.registrations = [];
-          const _rtmp3446 = input.readListBegin();
-          const _size445 = _rtmp3446.size || 0;
-          for (let _i447 = 0; _i447 < _size445; ++_i447) {
-            let elem448 = null;
-            elem448 = new ttypes.RegisterQuery();
-            elem448[Symbol.for("read")](input);
-            this.registrations.push(elem448);
+          const _rtmp3480 = input.readListBegin();
+          const _size479 = _rtmp3480.size || 0;
+          for (let _i481 = 0; _i481 < _size479; ++_i481) {
+            let elem482 = null;
+            elem482 = new ttypes.RegisterQuery();
+            elem482[Symbol.for("read")](input);
+            this.registrations.push(elem482);
           }
           input.readListEnd();
         } else {
@@ -12619,10 +13059,10 @@ const PersistentListing = module.exports.PersistentListing = class {
     if (this.registrations !== null && this.registrations !== undefined) {
       output.writeFieldBegin('registrations', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.registrations.length);
-      for (let iter449 in this.registrations) {
-        if (this.registrations.hasOwnProperty(iter449)) {
-          iter449 = this.registrations[iter449];
-          iter449[Symbol.for("write")](output);
+      for (let iter483 in this.registrations) {
+        if (this.registrations.hasOwnProperty(iter483)) {
+          iter483 = this.registrations[iter483];
+          iter483[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -12682,12 +13122,12 @@ const AdminState = module.exports.AdminState = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3451 = input.readListBegin();
-          const _size450 = _rtmp3451.size || 0;
-          for (let _i452 = 0; _i452 < _size450; ++_i452) {
-            let elem453 = null;
-            elem453 = input.readString();
-            this.tokens.push(elem453);
+          const _rtmp3485 = input.readListBegin();
+          const _size484 = _rtmp3485.size || 0;
+          for (let _i486 = 0; _i486 < _size484; ++_i486) {
+            let elem487 = null;
+            elem487 = input.readString();
+            this.tokens.push(elem487);
           }
           input.readListEnd();
         } else {
@@ -12697,13 +13137,13 @@ const AdminState = module.exports.AdminState = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.overrides = [];
-          const _rtmp3455 = input.readListBegin();
-          const _size454 = _rtmp3455.size || 0;
-          for (let _i456 = 0; _i456 < _size454; ++_i456) {
-            let elem457 = null;
-            elem457 = new ttypes.StatusQuery();
-            elem457[Symbol.for("read")](input);
-            this.overrides.push(elem457);
+          const _rtmp3489 = input.readListBegin();
+          const _size488 = _rtmp3489.size || 0;
+          for (let _i490 = 0; _i490 < _size488; ++_i490) {
+            let elem491 = null;
+            elem491 = new ttypes.StatusQuery();
+            elem491[Symbol.for("read")](input);
+            this.overrides.push(elem491);
           }
           input.readListEnd();
         } else {
@@ -12720,13 +13160,13 @@ const AdminState = module.exports.AdminState = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.weights = [];
-          const _rtmp3459 = input.readListBegin();
-          const _size458 = _rtmp3459.size || 0;
-          for (let _i460 = 0; _i460 < _size458; ++_i460) {
-            let elem461 = null;
-            elem461 = new ttypes.WeightQuery();
-            elem461[Symbol.for("read")](input);
-            this.weights.push(elem461);
+          const _rtmp3493 = input.readListBegin();
+          const _size492 = _rtmp3493.size || 0;
+          for (let _i494 = 0; _i494 < _size492; ++_i494) {
+            let elem495 = null;
+            elem495 = new ttypes.WeightQuery();
+            elem495[Symbol.for("read")](input);
+            this.weights.push(elem495);
           }
           input.readListEnd();
         } else {
@@ -12736,14 +13176,14 @@ const AdminState = module.exports.AdminState = class {
         case 5:
         if (ftype == Thrift.Type.MAP) {
           this.serviceNames = {};
-          const _rtmp3463 = input.readMapBegin();
-          const _size462 = _rtmp3463.size || 0;
-          for (let _i464 = 0; _i464 < _size462; ++_i464) {
-            let key465 = null;
-            let val466 = null;
-            key465 = input.readString();
-            val466 = input.readString();
-            Object.defineProperty(this.serviceNames, key465, { value: val466, configurable: true, enumerable: true, writable: true });
+          const _rtmp3497 = input.readMapBegin();
+          const _size496 = _rtmp3497.size || 0;
+          for (let _i498 = 0; _i498 < _size496; ++_i498) {
+            let key499 = null;
+            let val500 = null;
+            key499 = input.readString();
+            val500 = input.readString();
+            Object.defineProperty(this.serviceNames, key499, { value: val500, configurable: true, enumerable: true, writable: true });
           }
           input.readMapEnd();
         } else {
@@ -12764,10 +13204,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter467 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter467)) {
-          iter467 = this.tokens[iter467];
-          output.writeString(iter467);
+      for (let iter501 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter501)) {
+          iter501 = this.tokens[iter501];
+          output.writeString(iter501);
         }
       }
       output.writeListEnd();
@@ -12776,10 +13216,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.overrides !== null && this.overrides !== undefined) {
       output.writeFieldBegin('overrides', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.overrides.length);
-      for (let iter468 in this.overrides) {
-        if (this.overrides.hasOwnProperty(iter468)) {
-          iter468 = this.overrides[iter468];
-          iter468[Symbol.for("write")](output);
+      for (let iter502 in this.overrides) {
+        if (this.overrides.hasOwnProperty(iter502)) {
+          iter502 = this.overrides[iter502];
+          iter502[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -12793,10 +13233,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.weights !== null && this.weights !== undefined) {
       output.writeFieldBegin('weights', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRUCT, this.weights.length);
-      for (let iter469 in this.weights) {
-        if (this.weights.hasOwnProperty(iter469)) {
-          iter469 = this.weights[iter469];
-          iter469[Symbol.for("write")](output);
+      for (let iter503 in this.weights) {
+        if (this.weights.hasOwnProperty(iter503)) {
+          iter503 = this.weights[iter503];
+          iter503[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -12805,11 +13245,11 @@ const AdminState = module.exports.AdminState = class {
     if (this.serviceNames !== null && this.serviceNames !== undefined) {
       output.writeFieldBegin('serviceNames', Thrift.Type.MAP, 5);
       output.writeMapBegin(Thrift.Type.STRING, Thrift.Type.STRING, Thrift.objectLength(this.serviceNames));
-      for (let kiter470 in this.serviceNames) {
-        if (Object.hasOwn(this.serviceNames, kiter470)) {
-          let viter471 = this.serviceNames[kiter470];
-          output.writeString(kiter470);
-          output.writeString(viter471);
+      for (let kiter504 in this.serviceNames) {
+        if (Object.hasOwn(this.serviceNames, kiter504)) {
+          let viter505 = this.serviceNames[kiter504];
+          output.writeString(kiter504);
+          output.writeString(viter505);
         }
       }
       output.writeMapEnd();
@@ -13161,12 +13601,12 @@ const NodeStatus = module.exports.NodeStatus = class {
         case 10:
         if (ftype == Thrift.Type.LIST) {
           this.voters = [];
-          const _rtmp3473 = input.readListBegin();
-          const _size472 = _rtmp3473.size || 0;
-          for (let _i474 = 0; _i474 < _size472; ++_i474) {
-            let elem475 = null;
-            elem475 = input.readString();
-            this.voters.push(elem475);
+          const _rtmp3507 = input.readListBegin();
+          const _size506 = _rtmp3507.size || 0;
+          for (let _i508 = 0; _i508 < _size506; ++_i508) {
+            let elem509 = null;
+            elem509 = input.readString();
+            this.voters.push(elem509);
           }
           input.readListEnd();
         } else {
@@ -13260,10 +13700,10 @@ const NodeStatus = module.exports.NodeStatus = class {
     if (this.voters !== null && this.voters !== undefined) {
       output.writeFieldBegin('voters', Thrift.Type.LIST, 10);
       output.writeListBegin(Thrift.Type.STRING, this.voters.length);
-      for (let iter476 in this.voters) {
-        if (this.voters.hasOwnProperty(iter476)) {
-          iter476 = this.voters[iter476];
-          output.writeString(iter476);
+      for (let iter510 in this.voters) {
+        if (this.voters.hasOwnProperty(iter510)) {
+          iter510 = this.voters[iter510];
+          output.writeString(iter510);
         }
       }
       output.writeListEnd();

@@ -4689,6 +4689,377 @@ class QueryResult(object):
         return not (self == other)
 
 
+class SelectQuery(object):
+    """
+    Attributes:
+     - query: A SPARQL SELECT query with the variable ?provider. ORDER BY without LIMIT means LIMIT 1.
+     - values: At most 100 values by variable. Each is one Turtle term with the query's prefixes, such as `:EUR` or `0.25`.
+     - withTies: Also select the providers that tie with the last one within the LIMIT.
+     - why: Explain why each instance of the service with this name is selected, or is not.
+     - context
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, query = None, values = None, withTies = None, why = None, context = None,):
+        self.query = query
+        self.values = values
+        self.withTies = withTies
+        self.why = why
+        self.context = context
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRING:
+                    self.query = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.MAP:
+                    self.values = {}
+                    (_ktype212, _vtype213, _size211) = iprot.readMapBegin()
+                    for _i215 in range(_size211):
+                        _key216 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        _val217 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.values[_key216] = _val217
+                    iprot.readMapEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.BOOL:
+                    self.withTies = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.STRING:
+                    self.why = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 10:
+                if ftype == TType.STRUCT:
+                    self.context = CallContext()
+                    self.context.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('SelectQuery')
+        if self.query is not None:
+            oprot.writeFieldBegin('query', TType.STRING, 1)
+            oprot.writeString(self.query.encode('utf-8') if sys.version_info[0] == 2 else self.query)
+            oprot.writeFieldEnd()
+        if self.values is not None:
+            oprot.writeFieldBegin('values', TType.MAP, 2)
+            oprot.writeMapBegin(TType.STRING, TType.STRING, len(self.values))
+            for kiter218, viter219 in self.values.items():
+                oprot.writeString(kiter218.encode('utf-8') if sys.version_info[0] == 2 else kiter218)
+                oprot.writeString(viter219.encode('utf-8') if sys.version_info[0] == 2 else viter219)
+            oprot.writeMapEnd()
+            oprot.writeFieldEnd()
+        if self.withTies is not None:
+            oprot.writeFieldBegin('withTies', TType.BOOL, 3)
+            oprot.writeBool(self.withTies)
+            oprot.writeFieldEnd()
+        if self.why is not None:
+            oprot.writeFieldBegin('why', TType.STRING, 4)
+            oprot.writeString(self.why.encode('utf-8') if sys.version_info[0] == 2 else self.why)
+            oprot.writeFieldEnd()
+        if self.context is not None:
+            oprot.writeFieldBegin('context', TType.STRUCT, 10)
+            self.context.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.query is None:
+            raise TProtocolException(message='Required field query is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
+class SelectedProvider(object):
+    """
+    Attributes:
+     - row: An IRI or the lexical form of a literal, for each selected variable that has a value.
+     - backup: Call a backup only if the providers before it fail.
+     - instances: Those that can take calls. Never empty.
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, row = None, backup = None, instances = None,):
+        self.row = row
+        self.backup = backup
+        self.instances = instances
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.MAP:
+                    self.row = {}
+                    (_ktype221, _vtype222, _size220) = iprot.readMapBegin()
+                    for _i224 in range(_size220):
+                        _key225 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        _val226 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.row[_key225] = _val226
+                    iprot.readMapEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.BOOL:
+                    self.backup = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.LIST:
+                    self.instances = []
+                    (_etype230, _size227) = iprot.readListBegin()
+                    for _i231 in range(_size227):
+                        _elem232 = Instance()
+                        _elem232.read(iprot)
+                        self.instances.append(_elem232)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('SelectedProvider')
+        if self.row is not None:
+            oprot.writeFieldBegin('row', TType.MAP, 1)
+            oprot.writeMapBegin(TType.STRING, TType.STRING, len(self.row))
+            for kiter233, viter234 in self.row.items():
+                oprot.writeString(kiter233.encode('utf-8') if sys.version_info[0] == 2 else kiter233)
+                oprot.writeString(viter234.encode('utf-8') if sys.version_info[0] == 2 else viter234)
+            oprot.writeMapEnd()
+            oprot.writeFieldEnd()
+        if self.backup is not None:
+            oprot.writeFieldBegin('backup', TType.BOOL, 2)
+            oprot.writeBool(self.backup)
+            oprot.writeFieldEnd()
+        if self.instances is not None:
+            oprot.writeFieldBegin('instances', TType.LIST, 3)
+            oprot.writeListBegin(TType.STRUCT, len(self.instances))
+            for iter235 in self.instances:
+                iter235.write(oprot)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.row is None:
+            raise TProtocolException(message='Required field row is unset!')
+        if self.backup is None:
+            raise TProtocolException(message='Required field backup is unset!')
+        if self.instances is None:
+            raise TProtocolException(message='Required field instances is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
+class SelectResult(object):
+    """
+    Attributes:
+     - providers: The selected providers and then at most ten backups, best first.
+     - diagnostics
+     - explanation: The sentences that `why` has asked for.
+     - degraded
+     - ageMillis: The age of the node's snapshot of the registry.
+     - degradedReason
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, providers = None, diagnostics = None, explanation = None, degraded = None, ageMillis = None, degradedReason = None,):
+        self.providers = providers
+        self.diagnostics = diagnostics
+        self.explanation = explanation
+        self.degraded = degraded
+        self.ageMillis = ageMillis
+        self.degradedReason = degradedReason
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.LIST:
+                    self.providers = []
+                    (_etype239, _size236) = iprot.readListBegin()
+                    for _i240 in range(_size236):
+                        _elem241 = SelectedProvider()
+                        _elem241.read(iprot)
+                        self.providers.append(_elem241)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.LIST:
+                    self.diagnostics = []
+                    (_etype245, _size242) = iprot.readListBegin()
+                    for _i246 in range(_size242):
+                        _elem247 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.diagnostics.append(_elem247)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.LIST:
+                    self.explanation = []
+                    (_etype251, _size248) = iprot.readListBegin()
+                    for _i252 in range(_size248):
+                        _elem253 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.explanation.append(_elem253)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.BOOL:
+                    self.degraded = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.I64:
+                    self.ageMillis = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 6:
+                if ftype == TType.I32:
+                    self.degradedReason = iprot.readI32()
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('SelectResult')
+        if self.providers is not None:
+            oprot.writeFieldBegin('providers', TType.LIST, 1)
+            oprot.writeListBegin(TType.STRUCT, len(self.providers))
+            for iter254 in self.providers:
+                iter254.write(oprot)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.diagnostics is not None:
+            oprot.writeFieldBegin('diagnostics', TType.LIST, 2)
+            oprot.writeListBegin(TType.STRING, len(self.diagnostics))
+            for iter255 in self.diagnostics:
+                oprot.writeString(iter255.encode('utf-8') if sys.version_info[0] == 2 else iter255)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.explanation is not None:
+            oprot.writeFieldBegin('explanation', TType.LIST, 3)
+            oprot.writeListBegin(TType.STRING, len(self.explanation))
+            for iter256 in self.explanation:
+                oprot.writeString(iter256.encode('utf-8') if sys.version_info[0] == 2 else iter256)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.degraded is not None:
+            oprot.writeFieldBegin('degraded', TType.BOOL, 4)
+            oprot.writeBool(self.degraded)
+            oprot.writeFieldEnd()
+        if self.ageMillis is not None:
+            oprot.writeFieldBegin('ageMillis', TType.I64, 5)
+            oprot.writeI64(self.ageMillis)
+            oprot.writeFieldEnd()
+        if self.degradedReason is not None:
+            oprot.writeFieldBegin('degradedReason', TType.I32, 6)
+            oprot.writeI32(self.degradedReason)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.providers is None:
+            raise TProtocolException(message='Required field providers is unset!')
+        if self.diagnostics is None:
+            raise TProtocolException(message='Required field diagnostics is unset!')
+        if self.explanation is None:
+            raise TProtocolException(message='Required field explanation is unset!')
+        if self.degraded is None:
+            raise TProtocolException(message='Required field degraded is unset!')
+        if self.ageMillis is None:
+            raise TProtocolException(message='Required field ageMillis is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
 class ExplainTarget(object):
     """
     A lookup to explain. The `context` of a query within it is not read.
@@ -4726,10 +5097,10 @@ class ExplainTarget(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.serviceTags = []
-                    (_etype214, _size211) = iprot.readListBegin()
-                    for _i215 in range(_size211):
-                        _elem216 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.serviceTags.append(_elem216)
+                    (_etype260, _size257) = iprot.readListBegin()
+                    for _i261 in range(_size257):
+                        _elem262 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.serviceTags.append(_elem262)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -4763,8 +5134,8 @@ class ExplainTarget(object):
         if self.serviceTags is not None:
             oprot.writeFieldBegin('serviceTags', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.serviceTags))
-            for iter217 in self.serviceTags:
-                oprot.writeString(iter217.encode('utf-8') if sys.version_info[0] == 2 else iter217)
+            for iter263 in self.serviceTags:
+                oprot.writeString(iter263.encode('utf-8') if sys.version_info[0] == 2 else iter263)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.semantic is not None:
@@ -5304,11 +5675,11 @@ class ListServicesResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype221, _size218) = iprot.readListBegin()
-                    for _i222 in range(_size218):
-                        _elem223 = ServiceInfo()
-                        _elem223.read(iprot)
-                        self.services.append(_elem223)
+                    (_etype267, _size264) = iprot.readListBegin()
+                    for _i268 in range(_size264):
+                        _elem269 = ServiceInfo()
+                        _elem269.read(iprot)
+                        self.services.append(_elem269)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5352,8 +5723,8 @@ class ListServicesResult(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.services))
-            for iter224 in self.services:
-                iter224.write(oprot)
+            for iter270 in self.services:
+                iter270.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.total is not None:
@@ -5534,10 +5905,10 @@ class ListInstancesQuery(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.instanceIds = []
-                    (_etype228, _size225) = iprot.readListBegin()
-                    for _i229 in range(_size225):
-                        _elem230 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.instanceIds.append(_elem230)
+                    (_etype274, _size271) = iprot.readListBegin()
+                    for _i275 in range(_size271):
+                        _elem276 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.instanceIds.append(_elem276)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5578,8 +5949,8 @@ class ListInstancesQuery(object):
         if self.instanceIds is not None:
             oprot.writeFieldBegin('instanceIds', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.instanceIds))
-            for iter231 in self.instanceIds:
-                oprot.writeString(iter231.encode('utf-8') if sys.version_info[0] == 2 else iter231)
+            for iter277 in self.instanceIds:
+                oprot.writeString(iter277.encode('utf-8') if sys.version_info[0] == 2 else iter277)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.ignoreIsolation is not None:
@@ -5846,10 +6217,10 @@ class InstanceInfo(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.tags = []
-                    (_etype235, _size232) = iprot.readListBegin()
-                    for _i236 in range(_size232):
-                        _elem237 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tags.append(_elem237)
+                    (_etype281, _size278) = iprot.readListBegin()
+                    for _i282 in range(_size278):
+                        _elem283 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tags.append(_elem283)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5908,8 +6279,8 @@ class InstanceInfo(object):
         if self.tags is not None:
             oprot.writeFieldBegin('tags', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.tags))
-            for iter238 in self.tags:
-                oprot.writeString(iter238.encode('utf-8') if sys.version_info[0] == 2 else iter238)
+            for iter284 in self.tags:
+                oprot.writeString(iter284.encode('utf-8') if sys.version_info[0] == 2 else iter284)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.failing is not None:
@@ -5994,11 +6365,11 @@ class ListInstancesResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.instances = []
-                    (_etype242, _size239) = iprot.readListBegin()
-                    for _i243 in range(_size239):
-                        _elem244 = InstanceInfo()
-                        _elem244.read(iprot)
-                        self.instances.append(_elem244)
+                    (_etype288, _size285) = iprot.readListBegin()
+                    for _i289 in range(_size285):
+                        _elem290 = InstanceInfo()
+                        _elem290.read(iprot)
+                        self.instances.append(_elem290)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6031,8 +6402,8 @@ class ListInstancesResult(object):
         if self.instances is not None:
             oprot.writeFieldBegin('instances', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.instances))
-            for iter245 in self.instances:
-                iter245.write(oprot)
+            for iter291 in self.instances:
+                iter291.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -6295,11 +6666,11 @@ class ListOverridesResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.overrides = []
-                    (_etype249, _size246) = iprot.readListBegin()
-                    for _i250 in range(_size246):
-                        _elem251 = InstanceOverride()
-                        _elem251.read(iprot)
-                        self.overrides.append(_elem251)
+                    (_etype295, _size292) = iprot.readListBegin()
+                    for _i296 in range(_size292):
+                        _elem297 = InstanceOverride()
+                        _elem297.read(iprot)
+                        self.overrides.append(_elem297)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6322,8 +6693,8 @@ class ListOverridesResult(object):
         if self.overrides is not None:
             oprot.writeFieldBegin('overrides', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.overrides))
-            for iter252 in self.overrides:
-                iter252.write(oprot)
+            for iter298 in self.overrides:
+                iter298.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -6408,10 +6779,10 @@ class CallersQuery(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.withoutInstances = []
-                    (_etype256, _size253) = iprot.readListBegin()
-                    for _i257 in range(_size253):
-                        _elem258 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.withoutInstances.append(_elem258)
+                    (_etype302, _size299) = iprot.readListBegin()
+                    for _i303 in range(_size299):
+                        _elem304 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.withoutInstances.append(_elem304)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6456,8 +6827,8 @@ class CallersQuery(object):
         if self.withoutInstances is not None:
             oprot.writeFieldBegin('withoutInstances', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.withoutInstances))
-            for iter259 in self.withoutInstances:
-                oprot.writeString(iter259.encode('utf-8') if sys.version_info[0] == 2 else iter259)
+            for iter305 in self.withoutInstances:
+                oprot.writeString(iter305.encode('utf-8') if sys.version_info[0] == 2 else iter305)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limit is not None:
@@ -6556,20 +6927,20 @@ class CallerInfo(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype263, _size260) = iprot.readListBegin()
-                    for _i264 in range(_size260):
-                        _elem265 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem265)
+                    (_etype309, _size306) = iprot.readListBegin()
+                    for _i310 in range(_size306):
+                        _elem311 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem311)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 6:
                 if ftype == TType.LIST:
                     self.unavailableServices = []
-                    (_etype269, _size266) = iprot.readListBegin()
-                    for _i270 in range(_size266):
-                        _elem271 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.unavailableServices.append(_elem271)
+                    (_etype315, _size312) = iprot.readListBegin()
+                    for _i316 in range(_size312):
+                        _elem317 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.unavailableServices.append(_elem317)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6638,15 +7009,15 @@ class CallerInfo(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter272 in self.services:
-                oprot.writeString(iter272.encode('utf-8') if sys.version_info[0] == 2 else iter272)
+            for iter318 in self.services:
+                oprot.writeString(iter318.encode('utf-8') if sys.version_info[0] == 2 else iter318)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.unavailableServices is not None:
             oprot.writeFieldBegin('unavailableServices', TType.LIST, 6)
             oprot.writeListBegin(TType.STRING, len(self.unavailableServices))
-            for iter273 in self.unavailableServices:
-                oprot.writeString(iter273.encode('utf-8') if sys.version_info[0] == 2 else iter273)
+            for iter319 in self.unavailableServices:
+                oprot.writeString(iter319.encode('utf-8') if sys.version_info[0] == 2 else iter319)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.servicesOmitted is not None:
@@ -6788,45 +7159,45 @@ class ReportedSelection(object):
             elif fid == 6:
                 if ftype == TType.LIST:
                     self.tags = []
-                    (_etype277, _size274) = iprot.readListBegin()
-                    for _i278 in range(_size274):
-                        _elem279 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tags.append(_elem279)
+                    (_etype323, _size320) = iprot.readListBegin()
+                    for _i324 in range(_size320):
+                        _elem325 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tags.append(_elem325)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 7:
                 if ftype == TType.LIST:
                     self.terms = []
-                    (_etype283, _size280) = iprot.readListBegin()
-                    for _i284 in range(_size280):
-                        _elem285 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.terms.append(_elem285)
+                    (_etype329, _size326) = iprot.readListBegin()
+                    for _i330 in range(_size326):
+                        _elem331 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.terms.append(_elem331)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 8:
                 if ftype == TType.LIST:
                     self.judged = []
-                    (_etype289, _size286) = iprot.readListBegin()
-                    for _i290 in range(_size286):
-                        _elem291 = iprot.readI64()
-                        self.judged.append(_elem291)
+                    (_etype335, _size332) = iprot.readListBegin()
+                    for _i336 in range(_size332):
+                        _elem337 = iprot.readI64()
+                        self.judged.append(_elem337)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.patterns = []
-                    (_etype295, _size292) = iprot.readListBegin()
-                    for _i296 in range(_size292):
-                        _elem297 = []
-                        (_etype301, _size298) = iprot.readListBegin()
-                        for _i302 in range(_size298):
-                            _elem303 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                            _elem297.append(_elem303)
+                    (_etype341, _size338) = iprot.readListBegin()
+                    for _i342 in range(_size338):
+                        _elem343 = []
+                        (_etype347, _size344) = iprot.readListBegin()
+                        for _i348 in range(_size344):
+                            _elem349 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                            _elem343.append(_elem349)
                         iprot.readListEnd()
-                        self.patterns.append(_elem297)
+                        self.patterns.append(_elem343)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6869,31 +7240,31 @@ class ReportedSelection(object):
         if self.tags is not None:
             oprot.writeFieldBegin('tags', TType.LIST, 6)
             oprot.writeListBegin(TType.STRING, len(self.tags))
-            for iter304 in self.tags:
-                oprot.writeString(iter304.encode('utf-8') if sys.version_info[0] == 2 else iter304)
+            for iter350 in self.tags:
+                oprot.writeString(iter350.encode('utf-8') if sys.version_info[0] == 2 else iter350)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.terms is not None:
             oprot.writeFieldBegin('terms', TType.LIST, 7)
             oprot.writeListBegin(TType.STRING, len(self.terms))
-            for iter305 in self.terms:
-                oprot.writeString(iter305.encode('utf-8') if sys.version_info[0] == 2 else iter305)
+            for iter351 in self.terms:
+                oprot.writeString(iter351.encode('utf-8') if sys.version_info[0] == 2 else iter351)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.judged is not None:
             oprot.writeFieldBegin('judged', TType.LIST, 8)
             oprot.writeListBegin(TType.I64, len(self.judged))
-            for iter306 in self.judged:
-                oprot.writeI64(iter306)
+            for iter352 in self.judged:
+                oprot.writeI64(iter352)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.patterns is not None:
             oprot.writeFieldBegin('patterns', TType.LIST, 9)
             oprot.writeListBegin(TType.LIST, len(self.patterns))
-            for iter307 in self.patterns:
-                oprot.writeListBegin(TType.STRING, len(iter307))
-                for iter308 in iter307:
-                    oprot.writeString(iter308.encode('utf-8') if sys.version_info[0] == 2 else iter308)
+            for iter353 in self.patterns:
+                oprot.writeListBegin(TType.STRING, len(iter353))
+                for iter354 in iter353:
+                    oprot.writeString(iter354.encode('utf-8') if sys.version_info[0] == 2 else iter354)
                 oprot.writeListEnd()
             oprot.writeListEnd()
             oprot.writeFieldEnd()
@@ -6971,10 +7342,10 @@ class ReportSelectionQuery(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype312, _size309) = iprot.readListBegin()
-                    for _i313 in range(_size309):
-                        _elem314 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem314)
+                    (_etype358, _size355) = iprot.readListBegin()
+                    for _i359 in range(_size355):
+                        _elem360 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem360)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7012,8 +7383,8 @@ class ReportSelectionQuery(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter315 in self.services:
-                oprot.writeString(iter315.encode('utf-8') if sys.version_info[0] == 2 else iter315)
+            for iter361 in self.services:
+                oprot.writeString(iter361.encode('utf-8') if sys.version_info[0] == 2 else iter361)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.idleMillis is not None:
@@ -7080,11 +7451,11 @@ class CallersResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.callers = []
-                    (_etype319, _size316) = iprot.readListBegin()
-                    for _i320 in range(_size316):
-                        _elem321 = CallerInfo()
-                        _elem321.read(iprot)
-                        self.callers.append(_elem321)
+                    (_etype365, _size362) = iprot.readListBegin()
+                    for _i366 in range(_size362):
+                        _elem367 = CallerInfo()
+                        _elem367.read(iprot)
+                        self.callers.append(_elem367)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7101,10 +7472,10 @@ class CallersResult(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.incomplete = []
-                    (_etype325, _size322) = iprot.readListBegin()
-                    for _i326 in range(_size322):
-                        _elem327 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.incomplete.append(_elem327)
+                    (_etype371, _size368) = iprot.readListBegin()
+                    for _i372 in range(_size368):
+                        _elem373 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.incomplete.append(_elem373)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7122,8 +7493,8 @@ class CallersResult(object):
         if self.callers is not None:
             oprot.writeFieldBegin('callers', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.callers))
-            for iter328 in self.callers:
-                iter328.write(oprot)
+            for iter374 in self.callers:
+                iter374.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.total is not None:
@@ -7137,8 +7508,8 @@ class CallersResult(object):
         if self.incomplete is not None:
             oprot.writeFieldBegin('incomplete', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.incomplete))
-            for iter329 in self.incomplete:
-                oprot.writeString(iter329.encode('utf-8') if sys.version_info[0] == 2 else iter329)
+            for iter375 in self.incomplete:
+                oprot.writeString(iter375.encode('utf-8') if sys.version_info[0] == 2 else iter375)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -7213,10 +7584,10 @@ class ChangeInstancesQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.instanceIds = []
-                    (_etype333, _size330) = iprot.readListBegin()
-                    for _i334 in range(_size330):
-                        _elem335 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.instanceIds.append(_elem335)
+                    (_etype379, _size376) = iprot.readListBegin()
+                    for _i380 in range(_size376):
+                        _elem381 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.instanceIds.append(_elem381)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7264,10 +7635,10 @@ class ChangeInstancesQuery(object):
             elif fid == 11:
                 if ftype == TType.LIST:
                     self.ignoreCallers = []
-                    (_etype339, _size336) = iprot.readListBegin()
-                    for _i340 in range(_size336):
-                        _elem341 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.ignoreCallers.append(_elem341)
+                    (_etype385, _size382) = iprot.readListBegin()
+                    for _i386 in range(_size382):
+                        _elem387 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.ignoreCallers.append(_elem387)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7290,8 +7661,8 @@ class ChangeInstancesQuery(object):
         if self.instanceIds is not None:
             oprot.writeFieldBegin('instanceIds', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.instanceIds))
-            for iter342 in self.instanceIds:
-                oprot.writeString(iter342.encode('utf-8') if sys.version_info[0] == 2 else iter342)
+            for iter388 in self.instanceIds:
+                oprot.writeString(iter388.encode('utf-8') if sys.version_info[0] == 2 else iter388)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.status is not None:
@@ -7329,8 +7700,8 @@ class ChangeInstancesQuery(object):
         if self.ignoreCallers is not None:
             oprot.writeFieldBegin('ignoreCallers', TType.LIST, 11)
             oprot.writeListBegin(TType.STRING, len(self.ignoreCallers))
-            for iter343 in self.ignoreCallers:
-                oprot.writeString(iter343.encode('utf-8') if sys.version_info[0] == 2 else iter343)
+            for iter389 in self.ignoreCallers:
+                oprot.writeString(iter389.encode('utf-8') if sys.version_info[0] == 2 else iter389)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.allowIncomplete is not None:
@@ -7461,22 +7832,22 @@ class ChangeInstancesResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.strandedCallers = []
-                    (_etype347, _size344) = iprot.readListBegin()
-                    for _i348 in range(_size344):
-                        _elem349 = CallerInfo()
-                        _elem349.read(iprot)
-                        self.strandedCallers.append(_elem349)
+                    (_etype393, _size390) = iprot.readListBegin()
+                    for _i394 in range(_size390):
+                        _elem395 = CallerInfo()
+                        _elem395.read(iprot)
+                        self.strandedCallers.append(_elem395)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.doubts = []
-                    (_etype353, _size350) = iprot.readListBegin()
-                    for _i354 in range(_size350):
-                        _elem355 = ChangeDoubt()
-                        _elem355.read(iprot)
-                        self.doubts.append(_elem355)
+                    (_etype399, _size396) = iprot.readListBegin()
+                    for _i400 in range(_size396):
+                        _elem401 = ChangeDoubt()
+                        _elem401.read(iprot)
+                        self.doubts.append(_elem401)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7488,10 +7859,10 @@ class ChangeInstancesResult(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.changedIds = []
-                    (_etype359, _size356) = iprot.readListBegin()
-                    for _i360 in range(_size356):
-                        _elem361 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.changedIds.append(_elem361)
+                    (_etype405, _size402) = iprot.readListBegin()
+                    for _i406 in range(_size402):
+                        _elem407 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.changedIds.append(_elem407)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7509,15 +7880,15 @@ class ChangeInstancesResult(object):
         if self.strandedCallers is not None:
             oprot.writeFieldBegin('strandedCallers', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.strandedCallers))
-            for iter362 in self.strandedCallers:
-                iter362.write(oprot)
+            for iter408 in self.strandedCallers:
+                iter408.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.doubts is not None:
             oprot.writeFieldBegin('doubts', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.doubts))
-            for iter363 in self.doubts:
-                iter363.write(oprot)
+            for iter409 in self.doubts:
+                iter409.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -7527,8 +7898,8 @@ class ChangeInstancesResult(object):
         if self.changedIds is not None:
             oprot.writeFieldBegin('changedIds', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.changedIds))
-            for iter364 in self.changedIds:
-                oprot.writeString(iter364.encode('utf-8') if sys.version_info[0] == 2 else iter364)
+            for iter410 in self.changedIds:
+                oprot.writeString(iter410.encode('utf-8') if sys.version_info[0] == 2 else iter410)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -7727,20 +8098,20 @@ class CatalogPage(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.added = []
-                    (_etype368, _size365) = iprot.readListBegin()
-                    for _i369 in range(_size365):
-                        _elem370 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.added.append(_elem370)
+                    (_etype414, _size411) = iprot.readListBegin()
+                    for _i415 in range(_size411):
+                        _elem416 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.added.append(_elem416)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.removed = []
-                    (_etype374, _size371) = iprot.readListBegin()
-                    for _i375 in range(_size371):
-                        _elem376 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.removed.append(_elem376)
+                    (_etype420, _size417) = iprot.readListBegin()
+                    for _i421 in range(_size417):
+                        _elem422 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.removed.append(_elem422)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7772,10 +8143,10 @@ class CatalogPage(object):
             elif fid == 8:
                 if ftype == TType.LIST:
                     self.buckets = []
-                    (_etype380, _size377) = iprot.readListBegin()
-                    for _i381 in range(_size377):
-                        _elem382 = iprot.readI32()
-                        self.buckets.append(_elem382)
+                    (_etype426, _size423) = iprot.readListBegin()
+                    for _i427 in range(_size423):
+                        _elem428 = iprot.readI32()
+                        self.buckets.append(_elem428)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7793,15 +8164,15 @@ class CatalogPage(object):
         if self.added is not None:
             oprot.writeFieldBegin('added', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.added))
-            for iter383 in self.added:
-                oprot.writeString(iter383.encode('utf-8') if sys.version_info[0] == 2 else iter383)
+            for iter429 in self.added:
+                oprot.writeString(iter429.encode('utf-8') if sys.version_info[0] == 2 else iter429)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.removed is not None:
             oprot.writeFieldBegin('removed', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.removed))
-            for iter384 in self.removed:
-                oprot.writeString(iter384.encode('utf-8') if sys.version_info[0] == 2 else iter384)
+            for iter430 in self.removed:
+                oprot.writeString(iter430.encode('utf-8') if sys.version_info[0] == 2 else iter430)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.token is not None:
@@ -7827,8 +8198,8 @@ class CatalogPage(object):
         if self.buckets is not None:
             oprot.writeFieldBegin('buckets', TType.LIST, 8)
             oprot.writeListBegin(TType.I32, len(self.buckets))
-            for iter385 in self.buckets:
-                oprot.writeI32(iter385)
+            for iter431 in self.buckets:
+                oprot.writeI32(iter431)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -7887,10 +8258,10 @@ class WatchTarget(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.serviceTags = []
-                    (_etype389, _size386) = iprot.readListBegin()
-                    for _i390 in range(_size386):
-                        _elem391 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.serviceTags.append(_elem391)
+                    (_etype435, _size432) = iprot.readListBegin()
+                    for _i436 in range(_size432):
+                        _elem437 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.serviceTags.append(_elem437)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7920,8 +8291,8 @@ class WatchTarget(object):
         if self.serviceTags is not None:
             oprot.writeFieldBegin('serviceTags', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.serviceTags))
-            for iter392 in self.serviceTags:
-                oprot.writeString(iter392.encode('utf-8') if sys.version_info[0] == 2 else iter392)
+            for iter438 in self.serviceTags:
+                oprot.writeString(iter438.encode('utf-8') if sys.version_info[0] == 2 else iter438)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.semantic is not None:
@@ -7990,10 +8361,10 @@ class WithdrawnQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.instanceIds = []
-                    (_etype396, _size393) = iprot.readListBegin()
-                    for _i397 in range(_size393):
-                        _elem398 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.instanceIds.append(_elem398)
+                    (_etype442, _size439) = iprot.readListBegin()
+                    for _i443 in range(_size439):
+                        _elem444 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.instanceIds.append(_elem444)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8028,11 +8399,11 @@ class WithdrawnQuery(object):
             elif fid == 15:
                 if ftype == TType.MAP:
                     self.listedUnder = {}
-                    (_ktype400, _vtype401, _size399) = iprot.readMapBegin()
-                    for _i403 in range(_size399):
-                        _key404 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        _val405 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.listedUnder[_key404] = _val405
+                    (_ktype446, _vtype447, _size445) = iprot.readMapBegin()
+                    for _i449 in range(_size445):
+                        _key450 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        _val451 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.listedUnder[_key450] = _val451
                     iprot.readMapEnd()
                 else:
                     iprot.skip(ftype)
@@ -8050,8 +8421,8 @@ class WithdrawnQuery(object):
         if self.instanceIds is not None:
             oprot.writeFieldBegin('instanceIds', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.instanceIds))
-            for iter406 in self.instanceIds:
-                oprot.writeString(iter406.encode('utf-8') if sys.version_info[0] == 2 else iter406)
+            for iter452 in self.instanceIds:
+                oprot.writeString(iter452.encode('utf-8') if sys.version_info[0] == 2 else iter452)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -8077,9 +8448,9 @@ class WithdrawnQuery(object):
         if self.listedUnder is not None:
             oprot.writeFieldBegin('listedUnder', TType.MAP, 15)
             oprot.writeMapBegin(TType.STRING, TType.STRING, len(self.listedUnder))
-            for kiter407, viter408 in self.listedUnder.items():
-                oprot.writeString(kiter407.encode('utf-8') if sys.version_info[0] == 2 else kiter407)
-                oprot.writeString(viter408.encode('utf-8') if sys.version_info[0] == 2 else viter408)
+            for kiter453, viter454 in self.listedUnder.items():
+                oprot.writeString(kiter453.encode('utf-8') if sys.version_info[0] == 2 else kiter453)
+                oprot.writeString(viter454.encode('utf-8') if sys.version_info[0] == 2 else viter454)
             oprot.writeMapEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8332,21 +8703,21 @@ class WatchDelta(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.ranges = []
-                    (_etype412, _size409) = iprot.readListBegin()
-                    for _i413 in range(_size409):
-                        _elem414 = RowRange()
-                        _elem414.read(iprot)
-                        self.ranges.append(_elem414)
+                    (_etype458, _size455) = iprot.readListBegin()
+                    for _i459 in range(_size455):
+                        _elem460 = RowRange()
+                        _elem460.read(iprot)
+                        self.ranges.append(_elem460)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.removed = []
-                    (_etype418, _size415) = iprot.readListBegin()
-                    for _i419 in range(_size415):
-                        _elem420 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.removed.append(_elem420)
+                    (_etype464, _size461) = iprot.readListBegin()
+                    for _i465 in range(_size461):
+                        _elem466 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.removed.append(_elem466)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8372,15 +8743,15 @@ class WatchDelta(object):
         if self.ranges is not None:
             oprot.writeFieldBegin('ranges', TType.LIST, 3)
             oprot.writeListBegin(TType.STRUCT, len(self.ranges))
-            for iter421 in self.ranges:
-                iter421.write(oprot)
+            for iter467 in self.ranges:
+                iter467.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.removed is not None:
             oprot.writeFieldBegin('removed', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.removed))
-            for iter422 in self.removed:
-                oprot.writeString(iter422.encode('utf-8') if sys.version_info[0] == 2 else iter422)
+            for iter468 in self.removed:
+                oprot.writeString(iter468.encode('utf-8') if sys.version_info[0] == 2 else iter468)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8852,10 +9223,10 @@ class OntologyEffect(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.examples = []
-                    (_etype426, _size423) = iprot.readListBegin()
-                    for _i427 in range(_size423):
-                        _elem428 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.examples.append(_elem428)
+                    (_etype472, _size469) = iprot.readListBegin()
+                    for _i473 in range(_size469):
+                        _elem474 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.examples.append(_elem474)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8881,8 +9252,8 @@ class OntologyEffect(object):
         if self.examples is not None:
             oprot.writeFieldBegin('examples', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.examples))
-            for iter429 in self.examples:
-                oprot.writeString(iter429.encode('utf-8') if sys.version_info[0] == 2 else iter429)
+            for iter475 in self.examples:
+                oprot.writeString(iter475.encode('utf-8') if sys.version_info[0] == 2 else iter475)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8984,40 +9355,40 @@ class ImpactChange(object):
             elif fid == 6:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype433, _size430) = iprot.readListBegin()
-                    for _i434 in range(_size430):
-                        _elem435 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem435)
+                    (_etype479, _size476) = iprot.readListBegin()
+                    for _i480 in range(_size476):
+                        _elem481 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem481)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 7:
                 if ftype == TType.LIST:
                     self.tokens = []
-                    (_etype439, _size436) = iprot.readListBegin()
-                    for _i440 in range(_size436):
-                        _elem441 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tokens.append(_elem441)
+                    (_etype485, _size482) = iprot.readListBegin()
+                    for _i486 in range(_size482):
+                        _elem487 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tokens.append(_elem487)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 8:
                 if ftype == TType.LIST:
                     self.watches = []
-                    (_etype445, _size442) = iprot.readListBegin()
-                    for _i446 in range(_size442):
-                        _elem447 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.watches.append(_elem447)
+                    (_etype491, _size488) = iprot.readListBegin()
+                    for _i492 in range(_size488):
+                        _elem493 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.watches.append(_elem493)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.callers = []
-                    (_etype451, _size448) = iprot.readListBegin()
-                    for _i452 in range(_size448):
-                        _elem453 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.callers.append(_elem453)
+                    (_etype497, _size494) = iprot.readListBegin()
+                    for _i498 in range(_size494):
+                        _elem499 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.callers.append(_elem499)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9075,29 +9446,29 @@ class ImpactChange(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 6)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter454 in self.services:
-                oprot.writeString(iter454.encode('utf-8') if sys.version_info[0] == 2 else iter454)
+            for iter500 in self.services:
+                oprot.writeString(iter500.encode('utf-8') if sys.version_info[0] == 2 else iter500)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tokens is not None:
             oprot.writeFieldBegin('tokens', TType.LIST, 7)
             oprot.writeListBegin(TType.STRING, len(self.tokens))
-            for iter455 in self.tokens:
-                oprot.writeString(iter455.encode('utf-8') if sys.version_info[0] == 2 else iter455)
+            for iter501 in self.tokens:
+                oprot.writeString(iter501.encode('utf-8') if sys.version_info[0] == 2 else iter501)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.watches is not None:
             oprot.writeFieldBegin('watches', TType.LIST, 8)
             oprot.writeListBegin(TType.STRING, len(self.watches))
-            for iter456 in self.watches:
-                oprot.writeString(iter456.encode('utf-8') if sys.version_info[0] == 2 else iter456)
+            for iter502 in self.watches:
+                oprot.writeString(iter502.encode('utf-8') if sys.version_info[0] == 2 else iter502)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.callers is not None:
             oprot.writeFieldBegin('callers', TType.LIST, 9)
             oprot.writeListBegin(TType.STRING, len(self.callers))
-            for iter457 in self.callers:
-                oprot.writeString(iter457.encode('utf-8') if sys.version_info[0] == 2 else iter457)
+            for iter503 in self.callers:
+                oprot.writeString(iter503.encode('utf-8') if sys.version_info[0] == 2 else iter503)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -9187,11 +9558,11 @@ class OntologyImpact(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.changes = []
-                    (_etype461, _size458) = iprot.readListBegin()
-                    for _i462 in range(_size458):
-                        _elem463 = ImpactChange()
-                        _elem463.read(iprot)
-                        self.changes.append(_elem463)
+                    (_etype507, _size504) = iprot.readListBegin()
+                    for _i508 in range(_size504):
+                        _elem509 = ImpactChange()
+                        _elem509.read(iprot)
+                        self.changes.append(_elem509)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9208,10 +9579,10 @@ class OntologyImpact(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.incomplete = []
-                    (_etype467, _size464) = iprot.readListBegin()
-                    for _i468 in range(_size464):
-                        _elem469 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.incomplete.append(_elem469)
+                    (_etype513, _size510) = iprot.readListBegin()
+                    for _i514 in range(_size510):
+                        _elem515 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.incomplete.append(_elem515)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9233,8 +9604,8 @@ class OntologyImpact(object):
         if self.changes is not None:
             oprot.writeFieldBegin('changes', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.changes))
-            for iter470 in self.changes:
-                iter470.write(oprot)
+            for iter516 in self.changes:
+                iter516.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -9248,8 +9619,8 @@ class OntologyImpact(object):
         if self.incomplete is not None:
             oprot.writeFieldBegin('incomplete', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.incomplete))
-            for iter471 in self.incomplete:
-                oprot.writeString(iter471.encode('utf-8') if sys.version_info[0] == 2 else iter471)
+            for iter517 in self.incomplete:
+                oprot.writeString(iter517.encode('utf-8') if sys.version_info[0] == 2 else iter517)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9320,10 +9691,10 @@ class OntologyReceipt(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.warnings = []
-                    (_etype475, _size472) = iprot.readListBegin()
-                    for _i476 in range(_size472):
-                        _elem477 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.warnings.append(_elem477)
+                    (_etype521, _size518) = iprot.readListBegin()
+                    for _i522 in range(_size518):
+                        _elem523 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.warnings.append(_elem523)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9367,8 +9738,8 @@ class OntologyReceipt(object):
         if self.warnings is not None:
             oprot.writeFieldBegin('warnings', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.warnings))
-            for iter478 in self.warnings:
-                oprot.writeString(iter478.encode('utf-8') if sys.version_info[0] == 2 else iter478)
+            for iter524 in self.warnings:
+                oprot.writeString(iter524.encode('utf-8') if sys.version_info[0] == 2 else iter524)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.effect is not None:
@@ -9503,10 +9874,10 @@ class ChangeOntologyQuery(object):
             elif fid == 11:
                 if ftype == TType.LIST:
                     self.ignoreCallers = []
-                    (_etype482, _size479) = iprot.readListBegin()
-                    for _i483 in range(_size479):
-                        _elem484 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.ignoreCallers.append(_elem484)
+                    (_etype528, _size525) = iprot.readListBegin()
+                    for _i529 in range(_size525):
+                        _elem530 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.ignoreCallers.append(_elem530)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9570,8 +9941,8 @@ class ChangeOntologyQuery(object):
         if self.ignoreCallers is not None:
             oprot.writeFieldBegin('ignoreCallers', TType.LIST, 11)
             oprot.writeListBegin(TType.STRING, len(self.ignoreCallers))
-            for iter485 in self.ignoreCallers:
-                oprot.writeString(iter485.encode('utf-8') if sys.version_info[0] == 2 else iter485)
+            for iter531 in self.ignoreCallers:
+                oprot.writeString(iter531.encode('utf-8') if sys.version_info[0] == 2 else iter531)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.allowIncomplete is not None:
@@ -9869,10 +10240,10 @@ class FormerName(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype489, _size486) = iprot.readListBegin()
-                    for _i490 in range(_size486):
-                        _elem491 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem491)
+                    (_etype535, _size532) = iprot.readListBegin()
+                    for _i536 in range(_size532):
+                        _elem537 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem537)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9894,8 +10265,8 @@ class FormerName(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter492 in self.services:
-                oprot.writeString(iter492.encode('utf-8') if sys.version_info[0] == 2 else iter492)
+            for iter538 in self.services:
+                oprot.writeString(iter538.encode('utf-8') if sys.version_info[0] == 2 else iter538)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9970,30 +10341,30 @@ class ConceptSummary(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.synonyms = []
-                    (_etype496, _size493) = iprot.readListBegin()
-                    for _i497 in range(_size493):
-                        _elem498 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.synonyms.append(_elem498)
+                    (_etype542, _size539) = iprot.readListBegin()
+                    for _i543 in range(_size539):
+                        _elem544 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.synonyms.append(_elem544)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.parents = []
-                    (_etype502, _size499) = iprot.readListBegin()
-                    for _i503 in range(_size499):
-                        _elem504 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.parents.append(_elem504)
+                    (_etype548, _size545) = iprot.readListBegin()
+                    for _i549 in range(_size545):
+                        _elem550 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.parents.append(_elem550)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.children = []
-                    (_etype508, _size505) = iprot.readListBegin()
-                    for _i509 in range(_size505):
-                        _elem510 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.children.append(_elem510)
+                    (_etype554, _size551) = iprot.readListBegin()
+                    for _i555 in range(_size551):
+                        _elem556 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.children.append(_elem556)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10015,11 +10386,11 @@ class ConceptSummary(object):
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.was = []
-                    (_etype514, _size511) = iprot.readListBegin()
-                    for _i515 in range(_size511):
-                        _elem516 = FormerName()
-                        _elem516.read(iprot)
-                        self.was.append(_elem516)
+                    (_etype560, _size557) = iprot.readListBegin()
+                    for _i561 in range(_size557):
+                        _elem562 = FormerName()
+                        _elem562.read(iprot)
+                        self.was.append(_elem562)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10045,22 +10416,22 @@ class ConceptSummary(object):
         if self.synonyms is not None:
             oprot.writeFieldBegin('synonyms', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.synonyms))
-            for iter517 in self.synonyms:
-                oprot.writeString(iter517.encode('utf-8') if sys.version_info[0] == 2 else iter517)
+            for iter563 in self.synonyms:
+                oprot.writeString(iter563.encode('utf-8') if sys.version_info[0] == 2 else iter563)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.parents is not None:
             oprot.writeFieldBegin('parents', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.parents))
-            for iter518 in self.parents:
-                oprot.writeString(iter518.encode('utf-8') if sys.version_info[0] == 2 else iter518)
+            for iter564 in self.parents:
+                oprot.writeString(iter564.encode('utf-8') if sys.version_info[0] == 2 else iter564)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.children is not None:
             oprot.writeFieldBegin('children', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.children))
-            for iter519 in self.children:
-                oprot.writeString(iter519.encode('utf-8') if sys.version_info[0] == 2 else iter519)
+            for iter565 in self.children:
+                oprot.writeString(iter565.encode('utf-8') if sys.version_info[0] == 2 else iter565)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.childCount is not None:
@@ -10078,8 +10449,8 @@ class ConceptSummary(object):
         if self.was is not None:
             oprot.writeFieldBegin('was', TType.LIST, 9)
             oprot.writeListBegin(TType.STRUCT, len(self.was))
-            for iter520 in self.was:
-                iter520.write(oprot)
+            for iter566 in self.was:
+                iter566.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -10142,11 +10513,11 @@ class ConceptList(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.concepts = []
-                    (_etype524, _size521) = iprot.readListBegin()
-                    for _i525 in range(_size521):
-                        _elem526 = ConceptSummary()
-                        _elem526.read(iprot)
-                        self.concepts.append(_elem526)
+                    (_etype570, _size567) = iprot.readListBegin()
+                    for _i571 in range(_size567):
+                        _elem572 = ConceptSummary()
+                        _elem572.read(iprot)
+                        self.concepts.append(_elem572)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10179,8 +10550,8 @@ class ConceptList(object):
         if self.concepts is not None:
             oprot.writeFieldBegin('concepts', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.concepts))
-            for iter527 in self.concepts:
-                iter527.write(oprot)
+            for iter573 in self.concepts:
+                iter573.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.total is not None:
@@ -10348,40 +10719,40 @@ class TokenLimits(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.names = []
-                    (_etype531, _size528) = iprot.readListBegin()
-                    for _i532 in range(_size528):
-                        _elem533 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.names.append(_elem533)
+                    (_etype577, _size574) = iprot.readListBegin()
+                    for _i578 in range(_size574):
+                        _elem579 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.names.append(_elem579)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.namePrefixes = []
-                    (_etype537, _size534) = iprot.readListBegin()
-                    for _i538 in range(_size534):
-                        _elem539 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.namePrefixes.append(_elem539)
+                    (_etype583, _size580) = iprot.readListBegin()
+                    for _i584 in range(_size580):
+                        _elem585 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.namePrefixes.append(_elem585)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.tagPrefixes = []
-                    (_etype543, _size540) = iprot.readListBegin()
-                    for _i544 in range(_size540):
-                        _elem545 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tagPrefixes.append(_elem545)
+                    (_etype589, _size586) = iprot.readListBegin()
+                    for _i590 in range(_size586):
+                        _elem591 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tagPrefixes.append(_elem591)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.concepts = []
-                    (_etype549, _size546) = iprot.readListBegin()
-                    for _i550 in range(_size546):
-                        _elem551 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.concepts.append(_elem551)
+                    (_etype595, _size592) = iprot.readListBegin()
+                    for _i596 in range(_size592):
+                        _elem597 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.concepts.append(_elem597)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10399,29 +10770,29 @@ class TokenLimits(object):
         if self.names is not None:
             oprot.writeFieldBegin('names', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.names))
-            for iter552 in self.names:
-                oprot.writeString(iter552.encode('utf-8') if sys.version_info[0] == 2 else iter552)
+            for iter598 in self.names:
+                oprot.writeString(iter598.encode('utf-8') if sys.version_info[0] == 2 else iter598)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.namePrefixes is not None:
             oprot.writeFieldBegin('namePrefixes', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.namePrefixes))
-            for iter553 in self.namePrefixes:
-                oprot.writeString(iter553.encode('utf-8') if sys.version_info[0] == 2 else iter553)
+            for iter599 in self.namePrefixes:
+                oprot.writeString(iter599.encode('utf-8') if sys.version_info[0] == 2 else iter599)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tagPrefixes is not None:
             oprot.writeFieldBegin('tagPrefixes', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.tagPrefixes))
-            for iter554 in self.tagPrefixes:
-                oprot.writeString(iter554.encode('utf-8') if sys.version_info[0] == 2 else iter554)
+            for iter600 in self.tagPrefixes:
+                oprot.writeString(iter600.encode('utf-8') if sys.version_info[0] == 2 else iter600)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.concepts is not None:
             oprot.writeFieldBegin('concepts', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.concepts))
-            for iter555 in self.concepts:
-                oprot.writeString(iter555.encode('utf-8') if sys.version_info[0] == 2 else iter555)
+            for iter601 in self.concepts:
+                oprot.writeString(iter601.encode('utf-8') if sys.version_info[0] == 2 else iter601)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -10474,10 +10845,10 @@ class TokenRule(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype559, _size556) = iprot.readListBegin()
-                    for _i560 in range(_size556):
-                        _elem561 = iprot.readI32()
-                        self.scopes.append(_elem561)
+                    (_etype605, _size602) = iprot.readListBegin()
+                    for _i606 in range(_size602):
+                        _elem607 = iprot.readI32()
+                        self.scopes.append(_elem607)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10490,20 +10861,20 @@ class TokenRule(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.namespaces = []
-                    (_etype565, _size562) = iprot.readListBegin()
-                    for _i566 in range(_size562):
-                        _elem567 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.namespaces.append(_elem567)
+                    (_etype611, _size608) = iprot.readListBegin()
+                    for _i612 in range(_size608):
+                        _elem613 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.namespaces.append(_elem613)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.tags = []
-                    (_etype571, _size568) = iprot.readListBegin()
-                    for _i572 in range(_size568):
-                        _elem573 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tags.append(_elem573)
+                    (_etype617, _size614) = iprot.readListBegin()
+                    for _i618 in range(_size614):
+                        _elem619 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tags.append(_elem619)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10521,8 +10892,8 @@ class TokenRule(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 1)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter574 in self.scopes:
-                oprot.writeI32(iter574)
+            for iter620 in self.scopes:
+                oprot.writeI32(iter620)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -10532,15 +10903,15 @@ class TokenRule(object):
         if self.namespaces is not None:
             oprot.writeFieldBegin('namespaces', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.namespaces))
-            for iter575 in self.namespaces:
-                oprot.writeString(iter575.encode('utf-8') if sys.version_info[0] == 2 else iter575)
+            for iter621 in self.namespaces:
+                oprot.writeString(iter621.encode('utf-8') if sys.version_info[0] == 2 else iter621)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tags is not None:
             oprot.writeFieldBegin('tags', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.tags))
-            for iter576 in self.tags:
-                oprot.writeString(iter576.encode('utf-8') if sys.version_info[0] == 2 else iter576)
+            for iter622 in self.tags:
+                oprot.writeString(iter622.encode('utf-8') if sys.version_info[0] == 2 else iter622)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -10597,10 +10968,10 @@ class TokenQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype580, _size577) = iprot.readListBegin()
-                    for _i581 in range(_size577):
-                        _elem582 = iprot.readI32()
-                        self.scopes.append(_elem582)
+                    (_etype626, _size623) = iprot.readListBegin()
+                    for _i627 in range(_size623):
+                        _elem628 = iprot.readI32()
+                        self.scopes.append(_elem628)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10623,11 +10994,11 @@ class TokenQuery(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.rules = []
-                    (_etype586, _size583) = iprot.readListBegin()
-                    for _i587 in range(_size583):
-                        _elem588 = TokenRule()
-                        _elem588.read(iprot)
-                        self.rules.append(_elem588)
+                    (_etype632, _size629) = iprot.readListBegin()
+                    for _i633 in range(_size629):
+                        _elem634 = TokenRule()
+                        _elem634.read(iprot)
+                        self.rules.append(_elem634)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10651,8 +11022,8 @@ class TokenQuery(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 1)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter589 in self.scopes:
-                oprot.writeI32(iter589)
+            for iter635 in self.scopes:
+                oprot.writeI32(iter635)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -10670,8 +11041,8 @@ class TokenQuery(object):
         if self.rules is not None:
             oprot.writeFieldBegin('rules', TType.LIST, 5)
             oprot.writeListBegin(TType.STRUCT, len(self.rules))
-            for iter590 in self.rules:
-                iter590.write(oprot)
+            for iter636 in self.rules:
+                iter636.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -10748,10 +11119,10 @@ class TokenInfo(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype594, _size591) = iprot.readListBegin()
-                    for _i595 in range(_size591):
-                        _elem596 = iprot.readI32()
-                        self.scopes.append(_elem596)
+                    (_etype640, _size637) = iprot.readListBegin()
+                    for _i641 in range(_size637):
+                        _elem642 = iprot.readI32()
+                        self.scopes.append(_elem642)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10789,11 +11160,11 @@ class TokenInfo(object):
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.rules = []
-                    (_etype600, _size597) = iprot.readListBegin()
-                    for _i601 in range(_size597):
-                        _elem602 = TokenRule()
-                        _elem602.read(iprot)
-                        self.rules.append(_elem602)
+                    (_etype646, _size643) = iprot.readListBegin()
+                    for _i647 in range(_size643):
+                        _elem648 = TokenRule()
+                        _elem648.read(iprot)
+                        self.rules.append(_elem648)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10825,8 +11196,8 @@ class TokenInfo(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 2)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter603 in self.scopes:
-                oprot.writeI32(iter603)
+            for iter649 in self.scopes:
+                oprot.writeI32(iter649)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -10856,8 +11227,8 @@ class TokenInfo(object):
         if self.rules is not None:
             oprot.writeFieldBegin('rules', TType.LIST, 9)
             oprot.writeListBegin(TType.STRUCT, len(self.rules))
-            for iter604 in self.rules:
-                iter604.write(oprot)
+            for iter650 in self.rules:
+                iter650.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.lastUsedMillis is not None:
@@ -10935,10 +11306,10 @@ class NewToken(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.warnings = []
-                    (_etype608, _size605) = iprot.readListBegin()
-                    for _i609 in range(_size605):
-                        _elem610 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.warnings.append(_elem610)
+                    (_etype654, _size651) = iprot.readListBegin()
+                    for _i655 in range(_size651):
+                        _elem656 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.warnings.append(_elem656)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10964,8 +11335,8 @@ class NewToken(object):
         if self.warnings is not None:
             oprot.writeFieldBegin('warnings', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.warnings))
-            for iter611 in self.warnings:
-                oprot.writeString(iter611.encode('utf-8') if sys.version_info[0] == 2 else iter611)
+            for iter657 in self.warnings:
+                oprot.writeString(iter657.encode('utf-8') if sys.version_info[0] == 2 else iter657)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -11098,10 +11469,10 @@ class NamespaceDefinition(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.fallback = []
-                    (_etype615, _size612) = iprot.readListBegin()
-                    for _i616 in range(_size612):
-                        _elem617 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.fallback.append(_elem617)
+                    (_etype661, _size658) = iprot.readListBegin()
+                    for _i662 in range(_size658):
+                        _elem663 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.fallback.append(_elem663)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -11128,8 +11499,8 @@ class NamespaceDefinition(object):
         if self.fallback is not None:
             oprot.writeFieldBegin('fallback', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.fallback))
-            for iter618 in self.fallback:
-                oprot.writeString(iter618.encode('utf-8') if sys.version_info[0] == 2 else iter618)
+            for iter664 in self.fallback:
+                oprot.writeString(iter664.encode('utf-8') if sys.version_info[0] == 2 else iter664)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.instancesMax is not None:
@@ -11514,11 +11885,11 @@ class PersistentListing(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.registrations = []
-                    (_etype622, _size619) = iprot.readListBegin()
-                    for _i623 in range(_size619):
-                        _elem624 = RegisterQuery()
-                        _elem624.read(iprot)
-                        self.registrations.append(_elem624)
+                    (_etype668, _size665) = iprot.readListBegin()
+                    for _i669 in range(_size665):
+                        _elem670 = RegisterQuery()
+                        _elem670.read(iprot)
+                        self.registrations.append(_elem670)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -11541,8 +11912,8 @@ class PersistentListing(object):
         if self.registrations is not None:
             oprot.writeFieldBegin('registrations', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.registrations))
-            for iter625 in self.registrations:
-                iter625.write(oprot)
+            for iter671 in self.registrations:
+                iter671.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -11603,21 +11974,21 @@ class AdminState(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.tokens = []
-                    (_etype629, _size626) = iprot.readListBegin()
-                    for _i630 in range(_size626):
-                        _elem631 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tokens.append(_elem631)
+                    (_etype675, _size672) = iprot.readListBegin()
+                    for _i676 in range(_size672):
+                        _elem677 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tokens.append(_elem677)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.overrides = []
-                    (_etype635, _size632) = iprot.readListBegin()
-                    for _i636 in range(_size632):
-                        _elem637 = StatusQuery()
-                        _elem637.read(iprot)
-                        self.overrides.append(_elem637)
+                    (_etype681, _size678) = iprot.readListBegin()
+                    for _i682 in range(_size678):
+                        _elem683 = StatusQuery()
+                        _elem683.read(iprot)
+                        self.overrides.append(_elem683)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -11629,22 +12000,22 @@ class AdminState(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.weights = []
-                    (_etype641, _size638) = iprot.readListBegin()
-                    for _i642 in range(_size638):
-                        _elem643 = WeightQuery()
-                        _elem643.read(iprot)
-                        self.weights.append(_elem643)
+                    (_etype687, _size684) = iprot.readListBegin()
+                    for _i688 in range(_size684):
+                        _elem689 = WeightQuery()
+                        _elem689.read(iprot)
+                        self.weights.append(_elem689)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 5:
                 if ftype == TType.MAP:
                     self.serviceNames = {}
-                    (_ktype645, _vtype646, _size644) = iprot.readMapBegin()
-                    for _i648 in range(_size644):
-                        _key649 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        _val650 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.serviceNames[_key649] = _val650
+                    (_ktype691, _vtype692, _size690) = iprot.readMapBegin()
+                    for _i694 in range(_size690):
+                        _key695 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        _val696 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.serviceNames[_key695] = _val696
                     iprot.readMapEnd()
                 else:
                     iprot.skip(ftype)
@@ -11662,15 +12033,15 @@ class AdminState(object):
         if self.tokens is not None:
             oprot.writeFieldBegin('tokens', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.tokens))
-            for iter651 in self.tokens:
-                oprot.writeString(iter651.encode('utf-8') if sys.version_info[0] == 2 else iter651)
+            for iter697 in self.tokens:
+                oprot.writeString(iter697.encode('utf-8') if sys.version_info[0] == 2 else iter697)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.overrides is not None:
             oprot.writeFieldBegin('overrides', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.overrides))
-            for iter652 in self.overrides:
-                iter652.write(oprot)
+            for iter698 in self.overrides:
+                iter698.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -11680,16 +12051,16 @@ class AdminState(object):
         if self.weights is not None:
             oprot.writeFieldBegin('weights', TType.LIST, 4)
             oprot.writeListBegin(TType.STRUCT, len(self.weights))
-            for iter653 in self.weights:
-                iter653.write(oprot)
+            for iter699 in self.weights:
+                iter699.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.serviceNames is not None:
             oprot.writeFieldBegin('serviceNames', TType.MAP, 5)
             oprot.writeMapBegin(TType.STRING, TType.STRING, len(self.serviceNames))
-            for kiter654, viter655 in self.serviceNames.items():
-                oprot.writeString(kiter654.encode('utf-8') if sys.version_info[0] == 2 else kiter654)
-                oprot.writeString(viter655.encode('utf-8') if sys.version_info[0] == 2 else viter655)
+            for kiter700, viter701 in self.serviceNames.items():
+                oprot.writeString(kiter700.encode('utf-8') if sys.version_info[0] == 2 else kiter700)
+                oprot.writeString(viter701.encode('utf-8') if sys.version_info[0] == 2 else viter701)
             oprot.writeMapEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -11965,10 +12336,10 @@ class NodeStatus(object):
             elif fid == 10:
                 if ftype == TType.LIST:
                     self.voters = []
-                    (_etype659, _size656) = iprot.readListBegin()
-                    for _i660 in range(_size656):
-                        _elem661 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.voters.append(_elem661)
+                    (_etype705, _size702) = iprot.readListBegin()
+                    for _i706 in range(_size702):
+                        _elem707 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.voters.append(_elem707)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -12042,8 +12413,8 @@ class NodeStatus(object):
         if self.voters is not None:
             oprot.writeFieldBegin('voters', TType.LIST, 10)
             oprot.writeListBegin(TType.STRING, len(self.voters))
-            for iter662 in self.voters:
-                oprot.writeString(iter662.encode('utf-8') if sys.version_info[0] == 2 else iter662)
+            for iter708 in self.voters:
+                oprot.writeString(iter708.encode('utf-8') if sys.version_info[0] == 2 else iter708)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.pingMillis is not None:
@@ -12484,6 +12855,37 @@ QueryResult.thrift_spec = (
     (6, TType.I32, 'degradedReason', None, None, ),  # 6
     (7, TType.BOOL, 'supportsModeAndRank', None, None, ),  # 7
     (8, TType.LIST, 'termWarnings', (TType.STRUCT, [TermWarning, None], False), None, ),  # 8
+)
+all_structs.append(SelectQuery)
+SelectQuery.thrift_spec = (
+    None,  # 0
+    (1, TType.STRING, 'query', 'UTF8', None, ),  # 1
+    (2, TType.MAP, 'values', (TType.STRING, 'UTF8', TType.STRING, 'UTF8', False), None, ),  # 2
+    (3, TType.BOOL, 'withTies', None, None, ),  # 3
+    (4, TType.STRING, 'why', 'UTF8', None, ),  # 4
+    None,  # 5
+    None,  # 6
+    None,  # 7
+    None,  # 8
+    None,  # 9
+    (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
+)
+all_structs.append(SelectedProvider)
+SelectedProvider.thrift_spec = (
+    None,  # 0
+    (1, TType.MAP, 'row', (TType.STRING, 'UTF8', TType.STRING, 'UTF8', False), None, ),  # 1
+    (2, TType.BOOL, 'backup', None, None, ),  # 2
+    (3, TType.LIST, 'instances', (TType.STRUCT, [Instance, None], False), None, ),  # 3
+)
+all_structs.append(SelectResult)
+SelectResult.thrift_spec = (
+    None,  # 0
+    (1, TType.LIST, 'providers', (TType.STRUCT, [SelectedProvider, None], False), None, ),  # 1
+    (2, TType.LIST, 'diagnostics', (TType.STRING, 'UTF8', False), None, ),  # 2
+    (3, TType.LIST, 'explanation', (TType.STRING, 'UTF8', False), None, ),  # 3
+    (4, TType.BOOL, 'degraded', None, None, ),  # 4
+    (5, TType.I64, 'ageMillis', None, None, ),  # 5
+    (6, TType.I32, 'degradedReason', None, None, ),  # 6
 )
 all_structs.append(ExplainTarget)
 ExplainTarget.thrift_spec = (

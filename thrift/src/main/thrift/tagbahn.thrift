@@ -585,6 +585,39 @@ struct QueryResult {
   8: optional list<TermWarning> termWarnings
 }
 
+struct SelectQuery {
+  /** A SPARQL SELECT query with the variable ?provider. ORDER BY without LIMIT means LIMIT 1. */
+  1: required string query
+  /** At most 100 values by variable. Each is one Turtle term with the query's prefixes, such as `:EUR` or `0.25`. */
+  2: optional map<string, string> values
+  /** Also select the providers that tie with the last one within the LIMIT. */
+  3: optional bool withTies
+  /** Explain why each instance of the service with this name is selected, or is not. */
+  4: optional string why
+  10: optional CallContext context
+}
+
+struct SelectedProvider {
+  /** An IRI or the lexical form of a literal, for each selected variable that has a value. */
+  1: required map<string, string> row
+  /** Call a backup only if the providers before it fail. */
+  2: required bool backup
+  /** Those that can take calls. Never empty. */
+  3: required list<Instance> instances
+}
+
+struct SelectResult {
+  /** The selected providers and then at most ten backups, best first. */
+  1: required list<SelectedProvider> providers
+  2: required list<string> diagnostics
+  /** The sentences that `why` has asked for. */
+  3: required list<string> explanation
+  4: required bool degraded
+  /** The age of the node's snapshot of the registry. */
+  5: required i64 ageMillis
+  6: optional DegradedReason degradedReason
+}
+
 /** A lookup to explain. The `context` of a query within it is not read. */
 union ExplainTarget {
   /** Only instances with this service name match. */
@@ -1465,6 +1498,10 @@ service Discovery {
 
   /** Returns the instances that match several terms. Throws NotReady if the data for a `noneOf` term is incomplete. */
   QueryResult query(1: required InstanceQuery query)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
+  /** Runs a selector under the default reasoner. The token must be able to read the whole namespace. */
+  SelectResult select(1: required SelectQuery query)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   /**

@@ -202,9 +202,11 @@ public record CallContext(
         return copy.build();
     }
 
+    /** Returns the context of a read that only keeps a copy current, which the record of callers leaves out. */
     public CallContext inBackground() {
         Builder copy = new Builder(this);
         copy.background = true;
+        copy.origin = Optional.empty();
         return copy.build();
     }
 

@@ -52,6 +52,7 @@ public enum Operation {
     FIND_WITHDRAWN("findWithdrawn", Criticality.SHEDDABLE, false),
     SEMANTIC_DISCOVER("semanticDiscover", Criticality.SHEDDABLE, false),
     QUERY("query", Criticality.SHEDDABLE, false),
+    SELECT("select", Criticality.SHEDDABLE, false),
     EXPLAIN("explain", Criticality.SHEDDABLE, false),
     CONCEPTS("concepts", Criticality.SHEDDABLE, false),
     CATALOG("catalog", Criticality.SHEDDABLE, false),

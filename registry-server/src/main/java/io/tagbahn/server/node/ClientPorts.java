@@ -26,6 +26,7 @@ import io.tagbahn.server.node.config.BindFailure;
 import io.tagbahn.server.node.config.DnsSettings;
 import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.server.service.Services;
+import io.tagbahn.server.service.lookup.SelectionService;
 import io.tagbahn.server.trace.Tracing;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +55,8 @@ final class ClientPorts {
     private final Watchdog watchdog;
     private final ConnectionBudget connections;
     private final UnsentResponses unsent;
+    private final Optional<SparqlResource> sparql;
+    private final SelectionService selections;
     private final CallMeters meters = new CallMeters();
 
     ClientPorts(
@@ -76,6 +79,9 @@ final class ClientPorts {
         this.watchdog = resources.watchdog();
         this.connections = withinFileLimit(config);
         this.unsent = new UnsentResponses(config.http().limits().outboundBytesMax(), sources.ticker());
+        this.sparql = config.sparql()
+                .map(settings -> opened.add(new SparqlResource(services, settings, sources.ticker(), sources.clock())));
+        this.selections = sparql.isPresent() ? sparql.get() : SelectionService.DISABLED;
     }
 
     private static ConnectionBudget withinFileLimit(NodeConfig config) {
@@ -118,7 +124,7 @@ final class ClientPorts {
 
     private RpcService publicMethods(ThriftAdmission thriftAdmission) {
         return RpcService.builder()
-                .all(ThriftEdge.serviceOf(services, thriftAdmission))
+                .all(ThriftEdge.serviceOf(services, selections, thriftAdmission))
                 .all(GossipEdge.seed(
                         config.cluster().name(),
                         config.joining().keys().isPresent(),
@@ -137,6 +143,7 @@ final class ClientPorts {
                 config,
                 connections.http(),
                 services,
+                selections,
                 compat,
                 webResources(metrics),
                 admission,
@@ -160,9 +167,7 @@ final class ClientPorts {
         resources.add(opened.add(new MetricsResource(
                 metrics.metrics(), ofServices::scrape, services.guard()::checkReadMetrics, metrics::refresh)));
         resources.add(new VocabularyResource());
-        config.sparql()
-                .ifPresent(settings -> resources.add(
-                        opened.add(new SparqlResource(services, settings, sources.ticker(), sources.clock()))));
+        sparql.ifPresent(resources::add);
         return resources;
     }
 

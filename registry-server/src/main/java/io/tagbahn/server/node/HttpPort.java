@@ -21,6 +21,7 @@ import io.tagbahn.server.node.config.BindFailure;
 import io.tagbahn.server.node.config.HttpSettings;
 import io.tagbahn.server.service.Services;
 import io.tagbahn.server.service.gateway.RequestGuard;
+import io.tagbahn.server.service.lookup.SelectionService;
 import io.tagbahn.server.trace.Tracing;
 import io.tagbahn.server.watch.NodeLoad;
 import java.io.UncheckedIOException;
@@ -66,6 +67,7 @@ final class HttpPort implements AutoCloseable {
             NodeConfig config,
             int connectionsMax,
             Services services,
+            SelectionService selections,
             CompatApis compat,
             List<WebResource> resources,
             AdmissionController admission,
@@ -80,7 +82,7 @@ final class HttpPort implements AutoCloseable {
             return Optional.empty();
         }
         ListenAddress listen = http.listen().get();
-        Router router = new Router(routes(services, compat, watchdog), resources, route -> {
+        Router router = new Router(routes(services, selections, compat, watchdog), resources, route -> {
             Route held = heldAfterPauses(route, services.guard());
             return tracing.map(tracer -> TracedRoutes.of(held, tracer)).orElse(held);
         });
@@ -126,9 +128,10 @@ final class HttpPort implements AutoCloseable {
     }
 
     /** The routes of all HTTP APIs, one line per API. */
-    private static List<Route> routes(Services services, CompatApis compat, Watchdog watchdog) {
+    private static List<Route> routes(
+            Services services, SelectionService selections, CompatApis compat, Watchdog watchdog) {
         List<Route> routes = new ArrayList<>();
-        routes.addAll(RestApi.routes(services, watchdog::isLive));
+        routes.addAll(RestApi.routes(services, selections, watchdog::isLive));
         routes.addAll(compat.routes());
         return routes;
     }

@@ -37,6 +37,7 @@ import io.tagbahn.thrift.Registry;
 import io.tagbahn.thrift.ReportSelectionQuery;
 import io.tagbahn.thrift.ReportedSelection;
 import io.tagbahn.thrift.Scope;
+import io.tagbahn.thrift.SelectQuery;
 import io.tagbahn.thrift.SemanticQuery;
 import io.tagbahn.thrift.ServiceNamesQuery;
 import io.tagbahn.thrift.ServiceNamesResult;
@@ -120,6 +121,14 @@ final class AccessCaller implements AutoCloseable {
                                 new ReportSelectionQuery(selection, List.of()).setContext(caller.context())),
                         Discovery.reportSelection_result::new,
                         Discovery.reportSelection_result::getSuccess));
+        all.put(
+                "select",
+                caller -> caller.calls.call(
+                        "select",
+                        new Discovery.select_args(
+                                new SelectQuery("SELECT ?provider { ?provider a [] }").setContext(caller.context())),
+                        Discovery.select_result::new,
+                        Discovery.select_result::getSuccess));
         all.put(
                 "toTags",
                 caller -> caller.calls.call(

@@ -163,6 +163,7 @@ class AccessTest extends AccessFixture {
                         "semanticDiscover",
                         "query",
                         "explain",
+                        "select",
                         "catalog",
                         "watch",
                         "getOntology",

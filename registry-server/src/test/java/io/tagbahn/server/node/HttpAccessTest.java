@@ -151,6 +151,7 @@ final class HttpAccessTest {
                 new Call("DELETE /v1/tokens/{id}", "", "", 401, 403, 404),
                 new Call("GET /v1/sparql", "?query=ASK%7B%7D", "", 401, 403, 200),
                 new Call("POST /v1/sparql", "", "ASK {}", 401, 403, 200),
+                new Call("POST /v1/select", "", "{'query':'SELECT ?provider { ?provider a [] }'}", 401, 403, 200),
                 new Call("GET /v1/vocabulary", "", "", 200, 200, 200),
                 new Call("GET /metrics", "", "", 401, 200, 200),
                 new Call("GET /metrics/services", "", "", 401, 200, 200));

@@ -89,6 +89,8 @@ final class OpenApiResponsesTest extends HttpApiFixture {
                 .POST(TestingWeb.body("ASK {}")));
         check(schemas, document, seen, "post", "/v1/sparql", asked);
         check(schemas, document, seen, "post", "/v1/query", web.post("/v1/query", "{'all':['s']}"));
+        String selector = "{'query':'SELECT ?provider { VALUES ?provider { <" + NS + "Livro> } }','why':'s'}";
+        check(schemas, document, seen, "post", "/v1/select", web.post("/v1/select", selector));
         check(schemas, document, seen, "post", "/v1/watch", web.post("/v1/watch", "{'all':['s']}"));
         check(schemas, document, seen, "post", "/v1/lookups", web.post("/v1/lookups", "{'tags':['s']}"));
         check(

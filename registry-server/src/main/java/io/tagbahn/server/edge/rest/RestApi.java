@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.rest;
 import io.tagbahn.server.edge.http.Json;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.service.Services;
+import io.tagbahn.server.service.lookup.SelectionService;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ public final class RestApi {
     private RestApi() {}
 
     /** @param isLive decides the liveness probe */
-    public static List<Route> routes(Services services, BooleanSupplier isLive) {
+    public static List<Route> routes(Services services, SelectionService selections, BooleanSupplier isLive) {
         List<Route> routes = new ArrayList<>();
         routes.addAll(new NodeRoutes(services.registry(), isLive).routes());
         routes.addAll(new NameRoutes(services.discovery()).routes());
@@ -30,6 +31,7 @@ public final class RestApi {
         routes.addAll(new DescriptionRoutes(services.descriptions(), services.registrations()).routes());
         routes.addAll(new SemanticRoutes(services.queries(), services.explanations(), services.ontologies()).routes());
         routes.addAll(new QueryRoutes(services.explanations()).routes());
+        routes.add(new SelectRoute(selections).route());
         routes.addAll(new WatchRoutes(services.watches()).routes());
         routes.addAll(new PrometheusSdRoutes(services).routes());
         routes.addAll(new NamespaceRoutes(services.namespaces()).routes());

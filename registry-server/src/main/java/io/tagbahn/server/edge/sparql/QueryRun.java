@@ -118,7 +118,7 @@ final class QueryRun {
                     throw new InvalidArgument(
                             "query",
                             "this is a selector, and finds nothing here, because descriptions are not asserted in this"
-                                    + " endpoint's graph; save it to a file, and run 'tagbahn discover --sparql FILE'");
+                                    + " endpoint's graph; send it to /v1/select, or run 'tagbahn discover --sparql FILE'");
                 }
                 ResultsWriter.create().lang(format.table()).write(out, limited(rows));
             }

@@ -3,6 +3,8 @@ package io.tagbahn.server.edge.sparql;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.semantics.internal.ranking.SnapshotUpdater;
 import io.tagbahn.server.edge.sparql.DescribedResource.OfService;
 import io.tagbahn.server.listing.RegistrationView;
 import java.time.Instant;
@@ -81,6 +83,19 @@ final class RegistrationTables {
 
     ResourceTable tags() {
         return tags.table();
+    }
+
+    int tagCount() {
+        return tags.bySpelling().size();
+    }
+
+    /** Returns the instances as lookups find them, with their tags. */
+    List<SnapshotUpdater.Host> hosts(Namespace namespace) {
+        return sorted.stream()
+                .map(each -> new SnapshotUpdater.Host(
+                        each.registration().asLookedUp().withNamespace(namespace),
+                        each.tags().stream().map(DescribedTag::spelling).toList()))
+                .toList();
     }
 
     /** Returns the IRI of a tag, which need not be in these tables. */

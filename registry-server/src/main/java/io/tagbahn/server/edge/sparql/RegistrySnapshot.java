@@ -43,6 +43,7 @@ final class RegistrySnapshot {
     private final RegistrationTables tables;
     private final TagTerms terms;
     private final ResourceTable cluster;
+    private final InferredGraph inferred;
 
     RegistrySnapshot(
             Reading reading,
@@ -50,7 +51,9 @@ final class RegistrySnapshot {
             List<Member> members,
             List<OntologyInfo> ontologies,
             RegistrationTables tables,
-            TagTerms terms) {
+            TagTerms terms,
+            InferredGraph inferred) {
+        this.inferred = inferred;
         this.reading = reading;
         this.degradedReason = registry.degradedReason();
         this.ontologies = ontologies;
@@ -91,9 +94,13 @@ final class RegistrySnapshot {
         return terms;
     }
 
+    InferredGraph inferred() {
+        return inferred;
+    }
+
     /** Returns the approximate memory, with the indexes that have been built. */
     long bytes() {
-        return SNAPSHOT_BYTES + tables.bytes() + terms.indexBytes() + cluster.indexBytes();
+        return SNAPSHOT_BYTES + tables.bytes() + terms.indexBytes() + cluster.indexBytes() + inferred.bytes();
     }
 
     /** Returns the tables that can have triples with a predicate, or all for null. */

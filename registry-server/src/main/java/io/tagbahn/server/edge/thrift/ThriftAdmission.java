@@ -35,6 +35,7 @@ public final class ThriftAdmission implements AdmissionHook {
             Operation.TAG_DISCOVER,
             Operation.SEMANTIC_DISCOVER,
             Operation.QUERY,
+            Operation.SELECT,
             Operation.SERVICE_NAMES,
             Operation.CATALOG,
             Operation.CONCEPTS,

@@ -17,6 +17,7 @@ import io.tagbahn.server.service.lookup.DiscoveryService;
 import io.tagbahn.server.service.lookup.ExplanationService;
 import io.tagbahn.server.service.lookup.NamesQuery;
 import io.tagbahn.server.service.lookup.PeersByTag;
+import io.tagbahn.server.service.lookup.SelectionService;
 import io.tagbahn.server.service.registration.RegistryService;
 import io.tagbahn.server.service.registration.SafeChangeService;
 import io.tagbahn.server.store.InstanceView;
@@ -25,6 +26,9 @@ import io.tagbahn.thrift.DiscoveryResult;
 import io.tagbahn.thrift.LeaseGrant;
 import io.tagbahn.thrift.RegisterQuery;
 import io.tagbahn.thrift.Registry;
+import io.tagbahn.thrift.SelectQuery;
+import io.tagbahn.thrift.SelectResult;
+import io.tagbahn.thrift.SelectedProvider;
 import io.tagbahn.thrift.ServiceNamesQuery;
 import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.thrift.StatusQuery;
@@ -66,11 +70,12 @@ public final class ThriftEdge {
     }
 
     /** Returns all methods of the public IDL. */
-    public static RpcService serviceOf(Services services, ThriftAdmission admission) {
+    public static RpcService serviceOf(Services services, SelectionService selections, ThriftAdmission admission) {
         ThriftEdge edge = new ThriftEdge(services, admission);
         ThriftMethods service = new ThriftMethods();
         edge.addWrites(service);
         edge.addReads(service);
+        edge.addSelect(service, selections);
         edge.addCluster(service);
         service.all(BackupEdge.serviceOf(services.backup(), admission));
         service.all(NamespaceEdge.serviceOf(services.namespaces(), admission));
@@ -93,6 +98,41 @@ public final class ThriftEdge {
                                 WireInstanceChange.fromWire(arguments.getQuery()),
                                 admission.admitWithAddress(arguments.getQuery().getContext(), call))
                         .thenApply(WireInstanceChange::toWire));
+    }
+
+    private void addSelect(ThriftMethods service, SelectionService selections) {
+        service.method(
+                "select",
+                Discovery.select_args::new,
+                Discovery.select_result::new,
+                Discovery.select_result::setSuccess,
+                (arguments, call) -> {
+                    SelectQuery query = arguments.getQuery();
+                    var request = new SelectionService.Request(
+                            query.getQuery(),
+                            query.isSetValues() ? query.getValues() : Map.of(),
+                            query.isWithTies(),
+                            Optional.ofNullable(query.getWhy()));
+                    return selections
+                            .select(request, admit(query.getContext(), call))
+                            .thenApply(ThriftEdge::toWire);
+                });
+    }
+
+    private static SelectResult toWire(SelectionService.Result found) {
+        List<SelectedProvider> providers = found.providers().stream()
+                .map(provider -> new SelectedProvider(
+                        provider.row(),
+                        provider.isBackup(),
+                        provider.instances().stream().map(WireInstance::toWire).toList()))
+                .toList();
+        return new SelectResult(
+                        providers,
+                        found.diagnostics(),
+                        found.explanation(),
+                        found.degraded(),
+                        found.age().toMillis())
+                .setDegradedReason(WireDiscovery.toWire(found.degradedReason()));
     }
 
     private void addWrites(ThriftMethods service) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.service.Services;
+import io.tagbahn.server.service.lookup.SelectionService;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,9 @@ final class OpenApiDocumentTest {
     @SuppressWarnings({"NullAway", "DataFlowIssue"}) // routes are only inspected, never called
     private static List<Route> routes() {
         return RestApi.routes(
-                new Services(null, null, null, null, null, null, null, null, null, null, null, null), () -> true);
+                new Services(null, null, null, null, null, null, null, null, null, null, null, null),
+                SelectionService.DISABLED,
+                () -> true);
     }
 
     @Test

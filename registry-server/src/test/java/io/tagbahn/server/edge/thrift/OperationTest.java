@@ -31,7 +31,8 @@ class OperationTest {
     void everyIdlMethodIsServed() {
         Services unused = new Services(null, null, null, null, null, null, null, null, null, null, null, null);
 
-        assertThat(ThriftEdge.serviceOf(unused, null).methodNames()).containsExactlyInAnyOrderElementsOf(IDL_METHODS);
+        assertThat(ThriftEdge.serviceOf(unused, null, null).methodNames())
+                .containsExactlyInAnyOrderElementsOf(IDL_METHODS);
     }
 
     @Test

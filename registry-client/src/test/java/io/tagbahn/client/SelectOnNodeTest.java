@@ -1,0 +1,400 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client;
+
+import static io.tagbahn.client.TestShop.NS;
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.tagbahn.client.calls.CalledHost;
+import io.tagbahn.client.calls.Caller;
+import io.tagbahn.client.calls.Idempotency;
+import io.tagbahn.client.calls.NoHosts;
+import io.tagbahn.model.CallerRow;
+import io.tagbahn.model.CallersQuery;
+import io.tagbahn.model.ChangeOptions;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceChange;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NamespaceInfo;
+import io.tagbahn.model.TokenRequest;
+import io.tagbahn.model.TokenRule;
+import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.server.access.Token;
+import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
+import io.tagbahn.server.node.disk.TokenInbox;
+import io.tagbahn.thrift.Discovery;
+import io.tagbahn.thrift.SelectQuery;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.jena.atlas.json.JSON;
+import org.apache.jena.atlas.json.JsonObject;
+import org.apache.jena.atlas.json.JsonValue;
+import org.apache.thrift.TException;
+import org.apache.thrift.protocol.TBinaryProtocol;
+import org.apache.thrift.transport.TSocket;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Selects over HTTP and Thrift, and compares that with Java. Each test has its own namespace and fallback. */
+@Tag("extended")
+final class SelectOnNodeTest {
+
+    private static final String PREFIX = "PREFIX : <" + NS + ">\n";
+    private static final String CHEAPEST = PREFIX + """
+            SELECT ?provider ?fee { ?provider a :payment ; :offers [ :currency $currency ; :fee ?fee ]
+                                    FILTER (?fee <= $max) } ORDER BY ?fee""";
+    private static final Map<String, String> EUROS = Map.of("currency", ":EUR", "max", "777");
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    private static TestCluster cluster;
+    private static RegistryClient admin;
+    private static int namespaces;
+
+    private Namespace namespace;
+    private RegistryClient own;
+    private RegistryClient fallback;
+
+    private record Picked(Map<String, String> row, boolean isBackup, List<Integer> ports) {}
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws IOException {
+        cluster = new TestCluster(
+                folder,
+                2,
+                Map.of("http.listen", "127.0.0.1:0", "sparql.copy-age", "50ms", "sparql.queued-queries", "4"));
+        admin = RegistryClient.connect(cluster.direct());
+        admin.ontologies().put(TestShop.ontology(""));
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        HTTP.close();
+        admin.close();
+        cluster.close();
+    }
+
+    @BeforeEach
+    void useNewNamespaces() {
+        Namespace shared = new Namespace("shared-" + namespaces);
+        namespace = new Namespace("team-" + namespaces++);
+        admin.namespaces().put(new NamespaceInfo(shared, List.of()));
+        admin.namespaces().put(new NamespaceInfo(namespace, List.of(shared)));
+        own = admin.inNamespace(namespace);
+        fallback = admin.inNamespace(shared);
+    }
+
+    @Test
+    void httpAndThriftPickWhatAJavaCallerPicksWhileProvidersChange() {
+        long seed = Long.getLong("seed", 1);
+        Random random = new Random(seed);
+        Map<Integer, Registration> running = new HashMap<>();
+        SemanticIndex index = SemanticIndex.over(own, Reasoning.rdfs().withTags());
+        try (Caller caller = Caller.of(own, SparqlSelector.parse(CHEAPEST).withTurtle(EUROS))) {
+            for (int round = 0; round < Integer.getInteger("rounds", 8); round++) {
+                for (int change = 0; change < (round == 0 ? 10 : 2); change++) {
+                    change(running, random);
+                }
+                for (int trial = 0; trial < 8; trial++) {
+                    Map<String, String> values =
+                            Map.of("currency", random.nextBoolean() ? ":EUR" : ":USD", "max", "" + random.nextInt(60));
+                    Node node = cluster.node(trial % 2);
+                    await("seed " + seed + ", round " + round + ", " + values)
+                            .pollDelay(Duration.ZERO)
+                            .untilAsserted(() -> assertAgree(node, values, caller, index));
+                }
+            }
+        }
+    }
+
+    /** Hosts with ports below 5 are in the test's own namespace. Two hosts may offer versions of one provider. */
+    private void change(Map<Integer, Registration> running, Random random) {
+        int port = 1 + random.nextInt(10);
+        RegistryClient client = port < 5 ? own : fallback;
+        Registration before = running.get(port);
+        if (before != null && random.nextInt(3) == 0) {
+            client.setStatus(before.id(), InstanceStatus.DRAINING);
+            return;
+        } else if (before != null) {
+            running.remove(port).close();
+        }
+        running.put(
+                port,
+                deploy(
+                        client,
+                        "p" + random.nextInt(6),
+                        port,
+                        random.nextBoolean() ? "EUR" : "USD",
+                        10 * random.nextInt(5) + port));
+    }
+
+    private void assertAgree(Node node, Map<String, String> values, Caller caller, SemanticIndex index)
+            throws IOException, InterruptedException, TException {
+        List<Picked> picked = overThrift(node, new SelectQuery(CHEAPEST).setValues(values));
+        assertThat(providersOf(post(node, body(CHEAPEST, values)))).isEqualTo(picked);
+
+        SparqlSelector selector = SparqlSelector.parse(CHEAPEST).withTurtle(values);
+        SemanticAnswer ranked =
+                index.select(SparqlSelector.parse(CHEAPEST + " LIMIT 11").withTurtle(values));
+        assertThat(picked.stream().flatMap(provider -> provider.ports().stream()))
+                .containsExactlyElementsOf(ranked.matches().stream()
+                        .flatMap(match -> match.instances().stream())
+                        .map(Instance::port)
+                        .toList());
+        try {
+            CalledHost called = caller.call(selector, Idempotency.IDEMPOTENT, host -> host);
+            assertThat(picked.stream().filter(provider -> !provider.isBackup()))
+                    .containsExactly(new Picked(
+                            called.row().texts(),
+                            false,
+                            List.of(called.instance().port())));
+        } catch (NoHosts _) {
+            assertThat(picked).isEmpty();
+        }
+    }
+
+    @Test
+    void safeChangeSparesOnlyTheLastProviderAndTheRecordHasNoValue() throws IOException, InterruptedException {
+        Registration acme = deploy(own, "acme", 1, "EUR", 1);
+        Registration globex = deploy(own, "globex", 2, "EUR", 2);
+        Registration dollars = deploy(own, "dollars", 3, "USD", 1);
+        awaitProviders(2);
+
+        assertThat(isSafeToDrain(acme, dollars)).isTrue();
+        assertThat(isSafeToDrain(acme, globex)).isFalse();
+        List<CallerRow> rows = own.inventory().callers(CallersQuery.ALL).callers();
+        assertThat(rows).singleElement().matches(CallerRow::infers);
+        assertThat(rows.getFirst().query()).endsWith("--bind currency=:EUR --bind max=…");
+    }
+
+    @Test
+    void whyGivesTheSentencesOfTheJavaClient() throws IOException, InterruptedException {
+        deploy(own, "acme", 1, "EUR", 1);
+        deploy(own, "globex", 2, "EUR", 2);
+        deploy(own, "dear", 3, "EUR", 900);
+        await().untilAsserted(() -> assertThat(why("dear")).contains("fails", "?fee = 900"));
+
+        assertThat(why("acme")).contains("is selected");
+        assertThat(why("globex")).contains("matches at rank 2 with ?fee = 2", "it is backup 1");
+        assertThat(why("nobody")).contains("no instance of nobody is registered");
+    }
+
+    @Test
+    void changedOntologyChangesTheSelection() {
+        own.register(
+                "voucher", "10.0.0.1:1", TestShop.describe(":v a :voucher ; :offers [ :currency :EUR ; :fee 1 ] ."));
+        deploy(own, "acme", 2, "EUR", 2);
+        awaitProviders(1);
+
+        admin.ontologies().put(TestShop.ontology(":voucher rdfs:subClassOf :payment ."));
+
+        awaitProviders(2);
+    }
+
+    @Test
+    void valuesStayTextAndErrorsNameTheirCause() throws IOException, InterruptedException {
+        deploy(own, "acme", 1, "EUR", 1);
+        awaitProviders(1);
+        Node node = cluster.node(0);
+        String echo = PREFIX + "SELECT ?provider ?note { ?provider a :card FILTER (STRLEN($note) > 0) }";
+
+        assertThat(providersOf(post(node, body(echo, Map.of("note", "\"\\\" } > \\n#\"")))))
+                .extracting(provider -> provider.row().get("note"))
+                .containsExactly("\" } > \n#");
+        for (String value : List.of(":EUR ] } #", "<urn:a> . ?s ?p ?o", "\"a\"\n\"b\"", "?fee", "", ":EUR ", "x:y")) {
+            assertRefused(post(node, body(CHEAPEST, Map.of("currency", value, "max", "1"))), "?currency");
+        }
+        assertRefused(post(node, body(CHEAPEST, Map.of("currency", ":EUR"))), "?max");
+        assertRefused(post(node, body(CHEAPEST, Map.of("colour", "1"))), "?colour");
+        assertRefused(post(node, body(PREFIX + "SELECT ?provider {\n ?provider ; }", Map.of())), "line 3");
+        assertRefused(post(node, body(echo, Map.of("note", "1".repeat(70_000)))), "sparql.query-bytes");
+        assertRefused(post(node, new JsonObject()), "query");
+        assertThatThrownBy(() -> overThrift(node, new SelectQuery("ASK {}")))
+                .isInstanceOf(io.tagbahn.thrift.InvalidArgument.class);
+    }
+
+    @Test
+    void heartbeatsAndLookupsSucceedWhileSlowQueriesFillTheQueue() {
+        for (int port = 1; port <= 8; port++) {
+            deploy(own, "p" + port, port, "EUR", port);
+        }
+        awaitProviders(8);
+        Node node = cluster.node(0);
+        JsonObject slow = body(
+                "SELECT ?provider { ?provider ?a ?b . ?c ?d ?e . ?f ?g ?h . ?i ?j ?k . ?l ?m ?n . ?o ?p ?q"
+                        + " FILTER (CONCAT(STR(?a), STR(?b), STR(?c), STR(?d), STR(?e), STR(?f), STR(?g), STR(?h), STR(?i),"
+                        + " STR(?j), STR(?k), STR(?l), STR(?m), STR(?n), STR(?o), STR(?p), STR(?q)) = '') }",
+                Map.of());
+        try (RegistryClient client =
+                RegistryClient.connect(TestClients.patient(node).withNamespace(namespace))) {
+            Registration host = client.register("beating", "10.0.0.1:99");
+            List<CompletableFuture<HttpResponse<String>>> flood = Stream.generate(() -> HTTP.sendAsync(
+                            request(node, slow)
+                                    .header("tagbahn-deadline-millis", "1500")
+                                    .build(),
+                            HttpResponse.BodyHandlers.ofString()))
+                    .limit(30)
+                    .toList();
+            LeaseRef lease = new LeaseRef(host.id(), host.grant().orElseThrow().generation());
+            do {
+                assertThat(client.heartbeat(List.of(lease)).unknown()).isEmpty();
+                assertThat(client.discover("beating").instances())
+                        .extracting(Instance::id)
+                        .contains(host.id());
+            } while (flood.stream().anyMatch(response -> !response.isDone()));
+
+            assertThat(flood.stream().map(CompletableFuture::join))
+                    .allMatch(response -> response.statusCode() == 429 || response.statusCode() == 503)
+                    .anyMatch(response -> response.body().contains("too many concurrent"))
+                    .anyMatch(response -> response.body().contains("took longer"));
+        }
+        awaitProviders(8);
+    }
+
+    @Test
+    void tokenSeesOnlyNamespacesThatItMayReadEntirely(@TempDir Path folder) throws IOException, InterruptedException {
+        Token.Created first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
+        TokenInbox.of(folder).put(first.token());
+        String root = first.toNewToken(List.of()).token();
+        try (Node node = TestNodes.start(folder, Map.of("access.mode", "tokens", "cluster.plain", "true"));
+                RegistryClient operator =
+                        RegistryClient.connect(TestClients.patient(node).withToken(root))) {
+            await().ignoreExceptions()
+                    .untilAsserted(
+                            () -> operator.namespaces().put(new NamespaceInfo(namespace, List.of(Namespace.DEFAULT))));
+            operator.ontologies().put(TestShop.ontology(""));
+            deploy(operator, "acme", 1, "EUR", 1);
+            Function<String, String> tokenFor = rule -> operator.tokens()
+                    .create(TokenRequest.of(TokenRule.parse(rule), Optional.empty(), Optional.empty()))
+                    .token();
+
+            assertThat(providersOf(post(node, root))).hasSize(1);
+            HttpResponse<String> narrow = post(node, tokenFor.apply("read namespace=" + namespace));
+            assertThat(providersOf(narrow)).isEmpty();
+            assertThat(narrow.body()).contains("fallback").doesNotContain("acme");
+            assertThat(post(node, tokenFor.apply("read namespace=" + namespace + " name=acme"))
+                            .statusCode())
+                    .isEqualTo(403);
+            assertThat(post(node, body(CHEAPEST, EUROS)).statusCode()).isEqualTo(401);
+        }
+    }
+
+    private static Registration deploy(RegistryClient client, String name, int port, String currency, int fee) {
+        return client.register(
+                name,
+                "10.0.0.1:" + port,
+                TestShop.describe(
+                        ":%s a :card ; :offers [ :currency :%s ; :fee %d ] .".formatted(name, currency, fee)));
+    }
+
+    private void awaitProviders(int count) {
+        await().untilAsserted(() -> assertThat(providersOf(post(cluster.node(0), body(CHEAPEST, EUROS))))
+                .hasSize(count));
+    }
+
+    private String why(String service) throws IOException, InterruptedException {
+        JsonObject body = body(CHEAPEST, EUROS);
+        body.put("why", service);
+        return post(cluster.node(0), body).body();
+    }
+
+    private boolean isSafeToDrain(Registration... hosts) {
+        var change = new InstanceChange(
+                Stream.of(hosts).map(Registration::id).toList(),
+                new InstanceChange.SetStatus(InstanceStatus.DRAINING, Optional.empty()),
+                new ChangeOptions(true, true, Optional.empty(), Set.of(), false));
+        return own.inventory().change(change, PATIENCE).isSafe();
+    }
+
+    private static void assertRefused(HttpResponse<String> response, String cause) {
+        assertThat(response.body()).contains(cause);
+        assertThat(response.statusCode()).isEqualTo(400);
+    }
+
+    private List<Picked> overThrift(Node node, SelectQuery query) throws TException {
+        try (TSocket socket = new TSocket("127.0.0.1", node.address().getPort())) {
+            socket.open();
+            query.setContext(new io.tagbahn.thrift.CallContext().setNs(namespace.toString()));
+            return new Discovery.Client(new TBinaryProtocol(socket))
+                    .select(query).getProviders().stream()
+                            .map(provider -> new Picked(
+                                    provider.getRow(),
+                                    provider.isBackup(),
+                                    provider.getInstances().stream()
+                                            .map(io.tagbahn.thrift.Instance::getPort)
+                                            .toList()))
+                            .toList();
+        }
+    }
+
+    private static JsonObject body(String query, Map<String, String> values) {
+        JsonObject terms = new JsonObject();
+        values.forEach(terms::put);
+        JsonObject body = new JsonObject();
+        body.put("query", query);
+        body.put("values", terms);
+        return body;
+    }
+
+    private HttpRequest.Builder request(Node node, JsonObject body) {
+        int port = node.httpAddress().orElseThrow().getPort();
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v1/select?ns=" + namespace))
+                .version(HttpClient.Version.HTTP_1_1)
+                .header("content-type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(JSON.toStringFlat(body)));
+    }
+
+    private HttpResponse<String> post(Node node, JsonObject body) throws IOException, InterruptedException {
+        return HTTP.send(request(node, body).build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    private HttpResponse<String> post(Node node, String token) throws IOException, InterruptedException {
+        return HTTP.send(
+                request(node, body(CHEAPEST, EUROS))
+                        .header("authorization", "Bearer " + token)
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    private static List<Picked> providersOf(HttpResponse<String> response) {
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return JSON.parse(response.body())
+                .getArray("providers")
+                .map(JsonValue::getAsObject)
+                .map(provider -> new Picked(
+                        provider.getObj("row").keys().stream()
+                                .collect(Collectors.toMap(name -> name, provider.getObj("row")::getString)),
+                        provider.getBoolean("backup"),
+                        provider.getArray("instances")
+                                .map(host ->
+                                        host.getAsObject().getNumber("port").intValue())
+                                .toList()))
+                .toList();
+    }
+}
