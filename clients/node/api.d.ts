@@ -125,6 +125,49 @@ export interface Result {
   pick(): Instance;
 }
 
+/** A value that is a full IRI, such as `new Iri('https://shop.example/ns#EUR')`. A plain string is a literal. */
+export class Iri {
+  constructor(value: string);
+  readonly value: string;
+}
+
+export type SelectorValue = Iri | string | boolean | number | bigint | Date;
+
+export interface SelectOptions {
+  /** Also select the providers that tie with the last one within the LIMIT. */
+  withTies?: boolean;
+  /** The name of a service whose instances the result explains. */
+  why?: string;
+}
+
+/** A provider that a selector has found. */
+export interface Provider {
+  /** An IRI or the lexical form of a literal, for each selected variable that has a value. */
+  readonly row: Readonly<Record<string, string>>;
+  /** Call a backup only if the providers before it fail. */
+  readonly backup: boolean;
+  /** Those that can take calls. Never empty. */
+  readonly instances: readonly Instance[];
+  /** Chooses by weight among the nearest instances. */
+  pick(): Instance;
+}
+
+export interface Selection {
+  /** The selected providers and then their backups, best first. */
+  readonly providers: readonly Provider[];
+  /** The registry says that live instances may be missing, or dead ones included. */
+  readonly degraded: boolean;
+  readonly diagnostics: readonly string[];
+  /** The sentences that `why` has asked for. */
+  readonly explanation: readonly string[];
+  /**
+   * Chooses by weight among the nearest instances of the selected providers.
+   *
+   * @throws {NoInstances} if no provider is selected
+   */
+  pick(): Instance;
+}
+
 /**
  * An instance that stays registered until this object or its client is closed. If another process registers the same id,
  * this registration stands by, and registers again once the id is free.
@@ -181,6 +224,15 @@ export class Client {
    * concept, NotFound for an unknown namespace, and Unauthorized.
    */
   discover(target: string | Conditions): Promise<Result>;
+
+  /**
+   * Has a node run a SPARQL selector. ORDER BY without LIMIT selects the best provider, and ten backups. A value cannot
+   * change the query.
+   *
+   * It keeps no result, so it rejects with Unavailable during an outage. It rejects with InvalidArgument for a bad query
+   * or value, and with Unauthorized unless the token may read the whole namespace.
+   */
+  select(query: string, values?: Readonly<Record<string, SelectorValue>>, options?: SelectOptions): Promise<Selection>;
 
   /**
    * Keeps the result of a lookup current, and calls `onChange` with each new one. If `onChange` returns a promise, the

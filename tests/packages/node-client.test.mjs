@@ -10,7 +10,7 @@ import net from 'node:net';
 import { afterEach, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { Client, NoInstances, NotFound, Unauthorized, Unavailable } from 'tagbahn';
+import { Client, Iri, NoInstances, NotFound, Unauthorized, Unavailable } from 'tagbahn';
 
 const ADDRESS = '127.0.0.1:9001';
 const clients = [];
@@ -379,4 +379,35 @@ test('an open client lets the program end', () => {
     client.register('brief', '${ADDRESS}').then(() => client.watch('brief')).then((watch) => console.log(watch.pick().service));
   `);
   assert.equal(output, 'brief\n');
+});
+
+test('select ranks the providers, and its values arrive unchanged', async () => {
+  const prefix = 'PREFIX : <urn:node:>\n';
+  const cheapest = `${prefix}SELECT ?provider ?fee { ?provider :in $currency ; :fee ?fee FILTER (?fee <= $max) } ORDER BY ?fee`;
+  const echo = `${prefix}SELECT ?provider ?value { ?provider :fee 0.25 FILTER (isLiteral($value)) }`;
+  const currency = new Iri('urn:node:EUR');
+  const client = open();
+  for (const [name, fee, port] of [['acme', 0.25, 9001], ['globex', 0.3, 9002], ['dear', 9, 9003]]) {
+    await client.register(name, `127.0.0.1:${port}`, { description: `${prefix}:${name} a :shop ; :in :EUR ; :fee ${fee} .\n` });
+  }
+  await until(async () => (await client.select(cheapest, { currency, max: 9 })).providers.length === 3);
+
+  const selection = await client.select(cheapest, { currency, max: 0.3 }, { why: 'dear' });
+  assert.deepEqual(
+    selection.providers.map((each) => [each.row.provider, each.row.fee, each.backup, each.pick().port]),
+    [['urn:node:acme', '0.25', false, 9001], ['urn:node:globex', '0.3', true, 9002]],
+  );
+  assert.deepEqual(new Set(Array.from({ length: 50 }, () => selection.pick().port)), new Set([9001]));
+  assert.match(selection.explanation[0], /fails .*\?fee = 9/);
+  assert.throws((await client.select(cheapest, { currency, max: 0 })).pick, NoInstances);
+
+  const text = `" } > \n\r\t\b\\u0041 # ''' é 😀`;
+  const noon = '2027-01-09T12:30:00Z';
+  for (const [value, expected] of [[text, text], [true, 'true'], [-7n, '-7'], [1e-7, '0.0000001'], [new Date(noon), noon]]) {
+    assert.equal((await client.select(echo, { value })).providers[0].row.value, expected);
+  }
+  for (const value of [new Iri('urn:a> . <urn:b'), NaN, new Date(NaN), null, ['a']]) {
+    await assert.rejects(client.select(echo, { value }), invalid('values.value'));
+  }
+  await assert.rejects(client.select(echo), /\?value/);
 });

@@ -64,7 +64,6 @@ class PackagesTest(unittest.TestCase):
     def test_guide_selects_by_the_values_of_a_request(self):
         page, example = ROOT / "docs/guides/python-and-node.md", ROOT / "examples/payments"
         variables, address = self.variables("values"), self.work.free_address()
-        self.assertIn(code_block(page, "yaml"), (example / "routes.yaml").read_text())
         commands = {
             name: [self.python, example / "provider.py", self.node.address, name, example / f"{name}.ttl", "0"]
             for name in ("acme", "globex")
@@ -79,6 +78,8 @@ class PackagesTest(unittest.TestCase):
                 self.assertEqual(2, connection.getresponse().read().count(b'"fee"'))
 
         eventually(both_are_listed)
+        selecting = code_block(page, "python", "registry.select").replace("examples/payments", str(example))
+        self.assertRegex(self.work.run([self.python, "-c", "import tagbahn\n" + selecting], variables), r"^0\.25 ")
         for command, language in [([self.python, "-c"], "python"), (["node", "--input-type=module", "-e"], "js")]:
             source = code_block(page, language, "/offers").replace("127.0.0.1:3000", address)
             output = self.work.run([*command, source])

@@ -9,6 +9,7 @@ const { Lookup } = require('./lookup.js');
 const { Nodes } = require('./nodes.js');
 const { Registration } = require('./registration.js');
 const { keepingAlive } = require('./retries.js');
+const { requestOf, selectionFromWire } = require('./selection.js');
 const { Target } = require('./target.js');
 const { Watch } = require('./watch.js');
 
@@ -116,6 +117,18 @@ class Client {
       this.#lookups.delete(oldest);
     }
     return keepingAlive(lookup.fetch());
+  }
+
+  /**
+   * @param {string} query
+   * @param {Readonly<Record<string, api.SelectorValue>>} values
+   * @param {api.SelectOptions} options
+   * @returns {Promise<api.Selection>}
+   */
+  async select(query, values = {}, options = {}) {
+    const { nodes, here } = this.#shared;
+    nodes.checkUsable();
+    return selectionFromWire(await keepingAlive(nodes.call('select', requestOf(query, values, options))), here);
   }
 
   /**

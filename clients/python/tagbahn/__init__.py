@@ -6,6 +6,7 @@ from ._client import Client
 from ._errors import InvalidArgument, NoInstances, NotFound, RegistryError, Unauthorized, Unavailable
 from ._registration import Changes, Registration
 from ._result import Instance, Locality, Result
+from ._selection import Iri, Provider, Selection
 from ._target import Conditions
 from ._watch import Watch
 
@@ -18,12 +19,15 @@ __all__ = [
     "Conditions",
     "Instance",
     "InvalidArgument",
+    "Iri",
     "Locality",
     "NoInstances",
     "NotFound",
+    "Provider",
     "Registration",
     "RegistryError",
     "Result",
+    "Selection",
     "Unauthorized",
     "Unavailable",
     "Watch",

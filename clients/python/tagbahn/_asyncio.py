@@ -14,6 +14,7 @@ from ._client import Client
 from ._errors import InvalidArgument, log
 from ._registration import Changes, Registration, State
 from ._result import Instance, Locality, Result
+from ._selection import Selection, SelectorValue
 from ._target import Conditions
 from ._watch import Watch
 
@@ -75,6 +76,18 @@ class AsyncClient:
         if stale := lookup.during_outage():
             return stale
         return await asyncio.wrap_future(submit(self._lookups, lookup.fetch))
+
+    async def select(
+        self,
+        query: str,
+        values: Mapping[str, SelectorValue] | None = None,
+        *,
+        with_ties: bool = False,
+        why: str | None = None,
+    ) -> Selection:
+        """See `Client.select`."""
+        select = functools.partial(self._client.select, query, values, with_ties=with_ties, why=why)
+        return await asyncio.wrap_future(submit(self._lookups, select))
 
     async def watch(
         self,

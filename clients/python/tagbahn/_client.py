@@ -19,6 +19,7 @@ from ._lookup import Lookup
 from ._nodes import Nodes
 from ._registration import Changes, Content, Registration, checked_changes
 from ._result import Locality, Result
+from ._selection import Selection, SelectorValue, request_of, selection_from_wire
 from ._target import Conditions, Target
 from ._watch import Watch
 
@@ -151,6 +152,25 @@ class Client:
         concept, NotFound for an unknown namespace, and Unauthorized.
         """
         return self._lookup(service, conditions).fetch()
+
+    def select(
+        self,
+        query: str,
+        values: Mapping[str, SelectorValue] | None = None,
+        *,
+        with_ties: bool = False,
+        why: str | None = None,
+    ) -> Selection:
+        """Has a node run a SPARQL selector. ORDER BY without LIMIT selects the best provider, and ten backups.
+
+        A value cannot change the query. A string is a literal, so wrap an IRI in `Iri`. `with_ties` also selects the
+        providers that tie with the last one. `why` names a service whose instances the result explains.
+
+        It keeps no result, so it raises Unavailable during an outage. It raises InvalidArgument for a bad query or
+        value, and Unauthorized unless the token may read the whole namespace.
+        """
+        self._nodes.check_usable()
+        return selection_from_wire(self._nodes.call("select", request_of(query, values, with_ties, why)), self._here)
 
     def watch(
         self,

@@ -79,8 +79,7 @@ def _with_own_mappings(instance: Instance) -> Instance:
     return _new_instance(vars(instance) | mappings)
 
 
-def instance_from_wire(peer: Any, preferred: int = 0) -> Instance:
-    wire = peer.instance
+def instance_from_wire(wire: Any, preferred: int = 0) -> Instance:
     place = wire.locality
     return _new_instance(
         {

@@ -98,7 +98,7 @@ class Target:
 def rows_of(response: Any) -> list[Instance]:
     """Flattens the response to any of the three forms. An instance has one row for each tag under which it matches."""
     if isinstance(response, ttypes.QueryResult):
-        return [instance_from_wire(ranked.peer, ranked.preferred) for ranked in response.instances]
+        return [instance_from_wire(ranked.peer.instance, ranked.preferred) for ranked in response.instances]
     if isinstance(response, ttypes.SemanticResult):
-        return [instance_from_wire(peer) for match in response.matches for peer in match.peers]
-    return [instance_from_wire(peer) for peers in response.peers.values() for peer in peers]
+        return [instance_from_wire(peer.instance) for match in response.matches for peer in match.peers]
+    return [instance_from_wire(peer.instance) for peers in response.peers.values() for peer in peers]
