@@ -5,7 +5,6 @@ import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.internal.hosts.HostRetention.Policy;
 import io.tagbahn.client.internal.hosts.RefusedHosts;
 import io.tagbahn.client.internal.inference.copy.SelectedHosts;
-import io.tagbahn.client.internal.inference.copy.SelectionMemory;
 import io.tagbahn.client.internal.inference.mirror.QueryQueue.Urgency;
 import io.tagbahn.client.internal.runtime.CopyEngine;
 import io.tagbahn.client.internal.runtime.Subscription;
@@ -26,7 +25,7 @@ import java.util.concurrent.TimeoutException;
 public final class CopyFeed implements HostFeed {
 
     private final CopyEngine copy;
-    private final SelectionMemory memory;
+    private final Duration gracePeriod;
     private final TermWarningLog warningLog = new TermWarningLog();
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     /** Completes when the query has also run once. */
@@ -49,9 +48,7 @@ public final class CopyFeed implements HostFeed {
     CopyFeed(CopyEngine copy, HostQuery query, Duration gracePeriod, boolean followsQuery) {
         this.copy = copy;
         this.query = query;
-        this.memory = copy.newMemory(
-                gracePeriod,
-                (values, hosts) -> logWarnings(values, hosts.answer().diagnostics()));
+        this.gracePeriod = gracePeriod;
         if (query instanceof SparqlSelector selector) {
             this.warm = ready.thenCompose(done -> copy.warmUp(selector));
             this.candidates = Optional.of(copy.followCandidates(selector, gracePeriod, ready));
@@ -73,7 +70,13 @@ public final class CopyFeed implements HostFeed {
 
     @Override
     public CompletableFuture<SelectedHosts> select(SparqlSelector selector, Urgency urgency, long patienceNanos) {
-        return memory.select(selector, urgency, patienceNanos);
+        return copy.select(selector, gracePeriod, urgency, patienceNanos);
+    }
+
+    @Override
+    public HostList hostsOf(SelectedHosts selection) {
+        logWarnings(selection.selector(), selection.answer().diagnostics());
+        return HostFeed.super.hostsOf(selection);
     }
 
     /** Logs the warnings among the diagnostics of an answer, unless an earlier answer had them too. */

@@ -40,8 +40,8 @@ public interface HostFeed extends AutoCloseable {
     }
 
     /** Returns those hosts of a result of {@link #select} that calls can use. */
-    default HostList usable(HostList list) {
-        return list;
+    default HostList hostsOf(SelectedHosts selection) {
+        return HostList.of(selection.answer().instances(), selection.ranking());
     }
 
     /** Returns whether {@link #select} could still select a host. */

@@ -111,7 +111,7 @@ final class SelectionRosters {
         long nowNanos = context.nanos().getAsLong();
         HostRoster roster = new HostRoster(context.config(), context.nanos(), unreported, context.pool());
         roster.catchUpWhile(selection::isCatchingUp);
-        HostList list = feed.usable(HostList.of(selection.answer().instances(), selection.ranking()));
+        HostList list = feed.hostsOf(selection);
         Key key = new Key(list.hosts(), list.ranking().backups(), list.ranking().providers());
         Grouped known = recent.get(key);
         if (known != null) {

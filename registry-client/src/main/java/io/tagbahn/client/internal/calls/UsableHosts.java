@@ -27,7 +27,7 @@ record UsableHosts(HostFeed feed, Predicate<Instance> isCallable) implements Hos
             @Override
             public void listed(HostList list) {
                 isListed = true;
-                sink.listed(usable(list));
+                sink.listed(list.usable(UsableHosts.this::isUsable));
             }
 
             @Override
@@ -40,8 +40,8 @@ record UsableHosts(HostFeed feed, Predicate<Instance> isCallable) implements Hos
     }
 
     @Override
-    public HostList usable(HostList list) {
-        return list.usable(this::isUsable);
+    public HostList hostsOf(SelectedHosts selection) {
+        return feed.hostsOf(selection).usable(this::isUsable);
     }
 
     /** An exception for one instance must not keep the list of the others from being updated. */

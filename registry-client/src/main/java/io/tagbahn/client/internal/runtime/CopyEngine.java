@@ -14,7 +14,6 @@ import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 
 /** What callers and Tagbahn's own libraries use of a {@code SemanticCopy}. */
 public interface CopyEngine {
@@ -36,8 +35,9 @@ public interface CopyEngine {
      */
     CompletableFuture<SemanticAnswer> lookUp(SparqlSelector selector, Urgency urgency);
 
-    /** Returns an empty memory for the selections of one caller. The parameters are those of its constructor. */
-    SelectionMemory newMemory(Duration gracePeriod, BiConsumer<SparqlSelector, SelectedHosts> listener);
+    /** Selects the hosts for the values of a call, as {@link SelectionMemory#select} does. */
+    CompletableFuture<SelectedHosts> select(
+            SparqlSelector selector, Duration gracePeriod, Urgency urgency, long patienceNanos);
 
     /**
      * Runs a selector once, without telling the registry. The result is empty if that fails, unless all values would be

@@ -45,7 +45,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,7 +81,7 @@ public final class CopyRuntime implements CopyEngine {
     private final QueryReports reports;
     private final RecentValues recentValues;
     private final Selections selections;
-    private final SelectionMemory lookups;
+    private final SelectionMemory memory;
     private final Set<SelectorWatch> watches = ConcurrentHashMap.newKeySet();
     private final NamespaceTags tags;
     private final RegistryCopy data;
@@ -113,7 +112,7 @@ public final class CopyRuntime implements CopyEngine {
                 this::logFailure);
         this.cache = runtime.newCache();
         this.selections = new Selections(runtime, ontologies, data, cache, reports, recentValues);
-        this.lookups = newMemory(Duration.ZERO, (_, _) -> {});
+        this.memory = new SelectionMemory(selections);
         this.direct = new RegistryIndex(reports.reader(), ontologies, tags, cache);
         this.ready = data.start();
         runtime.addCloseAction(closing);
@@ -173,8 +172,9 @@ public final class CopyRuntime implements CopyEngine {
     }
 
     @Override
-    public SelectionMemory newMemory(Duration gracePeriod, BiConsumer<SparqlSelector, SelectedHosts> listener) {
-        return new SelectionMemory(selections, gracePeriod, listener);
+    public CompletableFuture<SelectedHosts> select(
+            SparqlSelector selector, Duration gracePeriod, Urgency urgency, long patienceNanos) {
+        return memory.select(selector, gracePeriod, urgency, patienceNanos);
     }
 
     @Override
@@ -188,7 +188,7 @@ public final class CopyRuntime implements CopyEngine {
         if (closed) {
             return CompletableFuture.failedFuture(closedFailure());
         }
-        CompletableFuture<SelectedHosts> selected = lookups.select(selector, urgency, Lag.PATIENCE.toNanos());
+        CompletableFuture<SelectedHosts> selected = select(selector, Duration.ZERO, urgency, Lag.PATIENCE.toNanos());
         CompletableFuture<SelectedHosts> inTime = selected.isDone()
                 ? selected
                 : new QueryDeadline(runtime.nanos(), runtime.config().inference()).limit(selected, runtime.timer());

@@ -8,7 +8,7 @@ import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +20,7 @@ final class RememberedSelection {
     private final Selections selections;
     private final Duration gracePeriod;
     private final SelectionHistory history;
-    private final BiConsumer<RememberedSelection, SelectedHosts> listener;
+    private final Consumer<RememberedSelection> listener;
     private volatile boolean isRepeated;
 
     /** Complete, unless it is null. */
@@ -41,7 +41,7 @@ final class RememberedSelection {
             Selections selections,
             Duration gracePeriod,
             SelectionHistory history,
-            BiConsumer<RememberedSelection, SelectedHosts> listener) {
+            Consumer<RememberedSelection> listener) {
         this.selector = selector;
         this.selections = selections;
         this.gracePeriod = gracePeriod;
@@ -113,7 +113,7 @@ final class RememberedSelection {
             pending = shared.equals(pending) ? null : pending;
         }
         if (hosts != null) {
-            listener.accept(this, hosts);
+            listener.accept(this);
             shared.complete(hosts);
         } else {
             standIn(Optional.ofNullable(error).map(Futures::cause))
@@ -136,14 +136,33 @@ final class RememberedSelection {
         return history.usedNanos.get();
     }
 
-    boolean isRepeated() {
-        return isRepeated;
+    Duration gracePeriod() {
+        return gracePeriod;
     }
 
-    /** Returns the number of providers and hosts that it keeps in memory. */
-    int size() {
+    /** Returns whether the values have come again since the last call of this method. */
+    boolean takeRepetition() {
+        boolean wasRepeated = isRepeated;
+        isRepeated = false;
+        return wasRepeated;
+    }
+
+    int hostCount() {
         CompletableFuture<SelectedHosts> former = last;
-        return history.size()
-                + (former == null ? 0 : former.resultNow().ranking().rows().size());
+        return former == null ? 0 : former.resultNow().ranking().rows().size();
+    }
+
+    /** Returns the number of providers in the results of its query. */
+    int providerCount() {
+        int count = 0;
+        for (QueryResults each : history.results.values()) {
+            count += each.size();
+        }
+        return count;
+    }
+
+    /** Frees the results of its query, so that the next selection has to run that again. */
+    void forgetProviders() {
+        history.results.clear();
     }
 }

@@ -4,6 +4,7 @@ package io.tagbahn.client.internal.inference.copy;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.internal.hosts.Ranking;
 import io.tagbahn.client.internal.inference.mirror.Lag;
+import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.concurrent.Future;
 
@@ -11,7 +12,8 @@ import java.util.concurrent.Future;
 public final class SelectedHosts {
     private final SemanticAnswer answer;
     private final Ranking ranking;
-    private final Lag lag;
+    private final SparqlSelector selector;
+    private final Lag lag = new Lag();
     private final Future<?> nextChange;
     private final long askedNanos;
     private final long expiresNanos;
@@ -21,11 +23,16 @@ public final class SelectedHosts {
     SelectedHosts(SemanticAnswer answer, Ranking ranking, SelectionRun run, Duration lifetime) {
         this.answer = answer;
         this.ranking = ranking;
-        this.lag = run.lag();
+        this.selector = run.selector();
+        this.lag.add(run.lag()); // only the marks, because the rest has all providers of the query
         this.nextChange = run.nextChange();
         this.askedNanos = run.askedNanos();
         this.expiresNanos = askedNanos + lifetime.toNanos();
         this.hadHosts = run.hadHosts();
+    }
+
+    public SparqlSelector selector() {
+        return selector;
     }
 
     /** Returns the answer, without the marks of its {@link #lag}. */

@@ -39,13 +39,4 @@ final class SelectionHistory {
         CompletableFuture<?> end = ended;
         return () -> end == null || end.isDone() ? used.get() : nanos.getAsLong();
     }
-
-    /** Returns the number of providers in the results. */
-    int size() {
-        int size = 0;
-        for (QueryResults each : results.values()) {
-            size += each.size();
-        }
-        return size;
-    }
 }

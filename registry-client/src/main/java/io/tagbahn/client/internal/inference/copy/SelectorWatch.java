@@ -54,7 +54,7 @@ public final class SelectorWatch {
         this.selections = selections;
         this.refreshTask = new CoalescingTask(data.thread(), client.timer(), this::refresh);
         this.selection = new RememberedSelection(
-                selector, selections, follower.gracePeriod(), new SelectionHistory(ended), (_, _) -> refreshSoon());
+                selector, selections, follower.gracePeriod(), new SelectionHistory(ended), _ -> refreshSoon());
         data.retainFor(follower.gracePeriod());
     }
 

@@ -13,7 +13,6 @@ import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.TestShop;
 import io.tagbahn.client.internal.inference.index.RegistryIndex;
 import io.tagbahn.client.internal.inference.mirror.QueryQueue;
-import io.tagbahn.client.internal.inference.reports.QueryReports;
 import io.tagbahn.client.internal.inference.reports.RepeatedSelections;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.ReasoningLimits;
@@ -111,14 +110,11 @@ class SelectorTimingTest {
     @Test
     void laterValuesShareOneReportForEachSelection() {
         RepeatedSelections repeated = new RepeatedSelections();
-        SelectorWatch watch = client.startWatch(cheapest(1), Duration.ZERO, update -> {});
-        Supplier<QueryReports.Selected> selected = () -> watch.last()
-                .map(hosts -> new QueryReports.Selected(hosts.answer().matches(), hosts.lag()))
-                .orElseThrow();
+        client.follow(cheapest(1));
         SparqlSelector cheapest = cheapest(1);
         Supplier<Long> reportsOfManyValues = () -> IntStream.range(0, 200)
-                .filter(i ->
-                        !repeated.isRedundant(cheapest.with("max", 100 + i), selected.get(), client.timer.getAsLong()))
+                .filter(i -> !repeated.isRedundant(
+                        cheapest.with("max", 100 + i), client.selectForReport(cheapest), client.timer.getAsLong()))
                 .count();
         assertThat(reportsOfManyValues.get()).isEqualTo(101);
 

@@ -220,15 +220,14 @@ public final class SimulatedInference implements ClientContext {
         return watch;
     }
 
-    /** Returns the memory of a new caller. */
-    public SelectionMemory newMemory(Duration gracePeriod) {
-        return new SelectionMemory(selections(), gracePeriod, (selector, hosts) -> {});
+    QueryReports.Selected selectForReport(SparqlSelector selector) {
+        return await(selections().selectForReport(selector));
     }
 
     /** Selects for values that are new. The result is empty if that fails. */
     public CompletableFuture<Optional<LiveQuery.Update>> selectOnce(SparqlSelector selector) {
-        return newMemory(Duration.ZERO)
-                .select(selector, Urgency.AWAITED, 0)
+        return new SelectionMemory(selections())
+                .select(selector, Duration.ZERO, Urgency.AWAITED, 0)
                 .thenApply(hosts -> Optional.of(new LiveQuery.Update(markedAnswer(hosts), hosts.ranking(), Set.of())))
                 .exceptionally(error -> {
                     if (Failures.of(error) instanceof InvalidArgument invalid && Failures.isInvalidRequest(invalid)) {
