@@ -220,8 +220,8 @@ public final class Caller implements AutoCloseable {
 
     /**
      * Makes a blocking call to the hosts that a selector chooses, which is typically the caller's own with other
-     * values. All calls share the circuit breakers, the retry budget and the bulkhead. A call waits for the query,
-     * within its timeout, if its values are new or the facts have changed.
+     * values. All calls share the circuit breakers, the retry budget and the bulkhead. A call with new values waits for
+     * the query, within its timeout.
      *
      * @throws InvalidArgument if the selector lacks a value, or the caller has no {@link SemanticCopy} that can run it
      * @since 0.10.0

@@ -55,7 +55,7 @@ public record CallerContext(
         implements Destination {
 
     @Override
-    public CompletableFuture<HostRoster> rosterUntil(long deadlineNanos) {
+    public CompletableFuture<HostRoster> awaitRoster() {
         return roster.first();
     }
 

@@ -69,8 +69,8 @@ public final class CopyFeed implements HostFeed {
     }
 
     @Override
-    public CompletableFuture<SelectedHosts> select(SparqlSelector selector, Urgency urgency, long patienceNanos) {
-        return copy.select(selector, gracePeriod, urgency, patienceNanos);
+    public CompletableFuture<SelectedHosts> select(SparqlSelector selector, Urgency urgency) {
+        return copy.select(selector, gracePeriod, urgency);
     }
 
     @Override

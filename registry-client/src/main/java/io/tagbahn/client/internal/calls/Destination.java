@@ -16,7 +16,7 @@ interface Destination {
      * Returns the hosts once they are known, or fails if waiting would not help. A call asks only once it has passed
      * the bulkhead, because new values start a query.
      */
-    CompletableFuture<HostRoster> rosterUntil(long deadlineNanos);
+    CompletableFuture<HostRoster> awaitRoster();
 
     /** Returns the last error of the registry, which explains why the hosts are not known yet. */
     Optional<RegistryException> lastFailure();
@@ -25,7 +25,7 @@ interface Destination {
     default void callEnded() {}
 
     /** Returns the hosts for a further attempt, in a new future that never fails. */
-    default CompletableFuture<HostRoster> rosterForRetry(HostRoster used, Urgency urgency, long deadlineNanos) {
+    default CompletableFuture<HostRoster> rosterForRetry(HostRoster used, Urgency urgency) {
         return CompletableFuture.completedFuture(used);
     }
 }

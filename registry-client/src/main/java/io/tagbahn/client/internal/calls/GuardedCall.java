@@ -177,7 +177,7 @@ final class GuardedCall<T> {
         if (result.isDone()) {
             return;
         }
-        CompletableFuture<HostRoster> known = destination.rosterUntil(deadlineNanos);
+        CompletableFuture<HostRoster> known = destination.awaitRoster();
         if (context.isClosed().getAsBoolean()) {
             next();
         } else {
@@ -192,7 +192,7 @@ final class GuardedCall<T> {
 
     private void refresh(Urgency urgency, Runnable step) {
         HostRoster used = roster;
-        CompletableFuture<HostRoster> current = destination.rosterForRetry(used, urgency, deadlineNanos);
+        CompletableFuture<HostRoster> current = destination.rosterForRetry(used, urgency);
         continueWith(current, step, () -> current.complete(used));
     }
 

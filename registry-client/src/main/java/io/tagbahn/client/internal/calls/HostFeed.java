@@ -35,7 +35,7 @@ public interface HostFeed extends AutoCloseable {
     }
 
     /** Selects the hosts for the values of a call, as {@link SelectionMemory#select} does. */
-    default CompletableFuture<SelectedHosts> select(SparqlSelector selector, Urgency urgency, long patienceNanos) {
+    default CompletableFuture<SelectedHosts> select(SparqlSelector selector, Urgency urgency) {
         throw new IllegalStateException("cannot run " + selector);
     }
 

@@ -60,8 +60,8 @@ record UsableHosts(HostFeed feed, Predicate<Instance> isCallable) implements Hos
     }
 
     @Override
-    public CompletableFuture<SelectedHosts> select(SparqlSelector selector, Urgency urgency, long patienceNanos) {
-        return feed.select(selector, urgency, patienceNanos);
+    public CompletableFuture<SelectedHosts> select(SparqlSelector selector, Urgency urgency) {
+        return feed.select(selector, urgency);
     }
 
     @Override

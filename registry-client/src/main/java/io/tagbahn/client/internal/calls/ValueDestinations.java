@@ -64,8 +64,8 @@ final class ValueDestinations {
         }
 
         @Override
-        public CompletableFuture<HostRoster> rosterUntil(long deadlineNanos) {
-            CompletableFuture<HostRoster> roster = select(firstUrgency, deadlineNanos);
+        public CompletableFuture<HostRoster> awaitRoster() {
+            CompletableFuture<HostRoster> roster = select(firstUrgency);
             if (roster.state() == Future.State.SUCCESS) {
                 return roster;
             }
@@ -73,14 +73,12 @@ final class ValueDestinations {
                 waitingNew.incrementAndGet();
                 var _ = roster.whenComplete((_, _) -> waitingNew.decrementAndGet());
             }
-            return roster.exceptionallyCompose(error ->
-                    mayWaitAfter(error) ? selectLater(error, deadlineNanos) : CompletableFuture.failedFuture(error));
+            return roster.exceptionallyCompose(
+                    error -> mayWaitAfter(error) ? selectLater(error) : CompletableFuture.failedFuture(error));
         }
 
-        /** A call waits for a new selection for a quarter of its time, and then takes the former providers, if any. */
-        private CompletableFuture<HostRoster> select(Urgency urgency, long deadlineNanos) {
-            CompletableFuture<SelectedHosts> hosts = feed.select(
-                    selector, urgency, (deadlineNanos - context.nanos().getAsLong()) / 4);
+        private CompletableFuture<HostRoster> select(Urgency urgency) {
+            CompletableFuture<SelectedHosts> hosts = feed.select(selector, urgency);
             if (hosts.state() == Future.State.SUCCESS) {
                 return rosters.rosterOf(hosts.resultNow()).first();
             }
@@ -101,16 +99,16 @@ final class ValueDestinations {
                     || rosters.hasHosts());
         }
 
-        private CompletableFuture<HostRoster> selectLater(Throwable error, long deadlineNanos) {
+        private CompletableFuture<HostRoster> selectLater(Throwable error) {
             lastFailure = Failures.of(error);
             CompletableFuture<Void> pause = new CompletableFuture<>();
             context.timer().after(RETRY, () -> pause.complete(null));
-            return pause.thenCompose(_ -> rosterUntil(deadlineNanos));
+            return pause.thenCompose(_ -> awaitRoster());
         }
 
         @Override
-        public CompletableFuture<HostRoster> rosterForRetry(HostRoster used, Urgency urgency, long deadlineNanos) {
-            return select(urgency, deadlineNanos).exceptionally(_ -> used);
+        public CompletableFuture<HostRoster> rosterForRetry(HostRoster used, Urgency urgency) {
+            return select(urgency).exceptionally(_ -> used);
         }
 
         @Override

@@ -36,8 +36,7 @@ public interface CopyEngine {
     CompletableFuture<SemanticAnswer> lookUp(SparqlSelector selector, Urgency urgency);
 
     /** Selects the hosts for the values of a call, as {@link SelectionMemory#select} does. */
-    CompletableFuture<SelectedHosts> select(
-            SparqlSelector selector, Duration gracePeriod, Urgency urgency, long patienceNanos);
+    CompletableFuture<SelectedHosts> select(SparqlSelector selector, Duration gracePeriod, Urgency urgency);
 
     /**
      * Runs a selector once, without telling the registry. The result is empty if that fails, unless all values would be

@@ -13,7 +13,6 @@ import io.tagbahn.client.internal.inference.copy.Selections;
 import io.tagbahn.client.internal.inference.copy.SelectorWatch;
 import io.tagbahn.client.internal.inference.index.LookupQueue;
 import io.tagbahn.client.internal.inference.index.RegistryIndex;
-import io.tagbahn.client.internal.inference.mirror.Lag;
 import io.tagbahn.client.internal.inference.mirror.NamespaceTags;
 import io.tagbahn.client.internal.inference.mirror.OntologySource;
 import io.tagbahn.client.internal.inference.mirror.OwnerThread;
@@ -108,11 +107,11 @@ public final class CopyRuntime implements CopyEngine {
                 tags,
                 this::refresh,
                 () -> liveQueries.all().forEach(LiveQuery::refreshSoon),
-                () -> watches.forEach(SelectorWatch::refreshSoon),
+                this::refreshSelections,
                 this::logFailure);
         this.cache = runtime.newCache();
         this.selections = new Selections(runtime, ontologies, data, cache, reports, recentValues);
-        this.memory = new SelectionMemory(selections);
+        this.memory = new SelectionMemory(selections, data);
         this.direct = new RegistryIndex(reports.reader(), ontologies, tags, cache);
         this.ready = data.start();
         runtime.addCloseAction(closing);
@@ -172,9 +171,8 @@ public final class CopyRuntime implements CopyEngine {
     }
 
     @Override
-    public CompletableFuture<SelectedHosts> select(
-            SparqlSelector selector, Duration gracePeriod, Urgency urgency, long patienceNanos) {
-        return memory.select(selector, gracePeriod, urgency, patienceNanos);
+    public CompletableFuture<SelectedHosts> select(SparqlSelector selector, Duration gracePeriod, Urgency urgency) {
+        return memory.select(selector, gracePeriod, urgency);
     }
 
     @Override
@@ -188,7 +186,7 @@ public final class CopyRuntime implements CopyEngine {
         if (closed) {
             return CompletableFuture.failedFuture(closedFailure());
         }
-        CompletableFuture<SelectedHosts> selected = select(selector, Duration.ZERO, urgency, Lag.PATIENCE.toNanos());
+        CompletableFuture<SelectedHosts> selected = select(selector, Duration.ZERO, urgency);
         CompletableFuture<SelectedHosts> inTime = selected.isDone()
                 ? selected
                 : new QueryDeadline(runtime.nanos(), runtime.config().inference()).limit(selected, runtime.timer());
@@ -344,6 +342,13 @@ public final class CopyRuntime implements CopyEngine {
 
     private CompletableFuture<QueryReports.Selected> selectForReport(SparqlSelector selector) {
         return selections.selectForReport(selector);
+    }
+
+    private void refreshSelections() {
+        if (!closed) {
+            watches.forEach(SelectorWatch::refreshSoon);
+            memory.refreshSoon();
+        }
     }
 
     private void refresh(MatchQuery query) {

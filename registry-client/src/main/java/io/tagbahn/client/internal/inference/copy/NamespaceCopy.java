@@ -167,8 +167,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
             QueryResults.Listing former = Objects.requireNonNullElseGet(
                     found.listing().get(), () -> new QueryResults.Listing(state.tags(), state.hosts()));
             lag.lacksChange(state.graph().changedNanos());
-            Function<String, Hosts> hostsOf =
-                    tag -> state.carryOver(tag, former.hosts(), this::find, () -> lag.isStaleSince(run.askedNanos()));
+            Function<String, Hosts> hostsOf = tag -> state.carryOver(tag, former.hosts(), this::find, run::lostHost);
             scan = new ProviderScan(run.selector(), found.providers(), tags, former.tags(), hostsOf, lag);
         }
         if (scan.lacksHosts()) {

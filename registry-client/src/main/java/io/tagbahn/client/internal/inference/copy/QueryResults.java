@@ -47,12 +47,15 @@ final class QueryResults {
     private volatile OptionalLong outdatedNanos = OptionalLong.empty();
 
     /** Returns the providers if they were found in the graph of a state. */
-    Optional<Found> in(ProviderState state) {
+    Optional<Found> in(ProviderState state, boolean keepsFormer) {
         Found last = found;
         if (last == null) {
             return Optional.empty();
         } else if (last.graphRun() != state.graph().run()) {
             outdatedNanos = OptionalLong.of(outdatedNanos.orElse(state.graph().changedNanos()));
+            if (!keepsFormer) {
+                found = null;
+            }
             return Optional.empty();
         }
         return Optional.of(listed(state, last.providers()));

@@ -77,7 +77,7 @@ public final class RegistryCopy {
     private final CopyFailures failures;
     private final SelectionLog selectionLog;
     private final AtomicLong graphChanges = new AtomicLong();
-    private final AtomicReference<CompletableFuture<Void>> nextChange =
+    private final AtomicReference<CompletableFuture<Long>> nextChange =
             new AtomicReference<>(new CompletableFuture<>());
     private final Runnable stateListener;
     private volatile boolean isClosed;
@@ -156,13 +156,14 @@ public final class RegistryCopy {
         return graphChanges.get();
     }
 
-    /** Completes at the next change of any state that selectors read. Thread-safe. */
-    CompletableFuture<Void> nextChange() {
+    /** Completes with the time of the next change of any state that selectors read. Thread-safe. */
+    CompletableFuture<Long> nextChange() {
         return Objects.requireNonNull(nextChange.get());
     }
 
     private void stateChanged() {
-        Objects.requireNonNull(nextChange.getAndSet(new CompletableFuture<>())).complete(null);
+        Objects.requireNonNull(nextChange.getAndSet(new CompletableFuture<>()))
+                .complete(runtime.nanos().getAsLong());
         completePreparations();
         stateListener.run();
     }
@@ -170,6 +171,11 @@ public final class RegistryCopy {
     /** Returns whether the copy follows the candidates of any selector. Thread-safe. */
     public boolean hasSelectors() {
         return own.state().filter(state -> !state.queries().isEmpty()).isPresent();
+    }
+
+    /** Returns whether the copy follows the candidates of a selector. Thread-safe. */
+    boolean covers(SparqlSelector selector) {
+        return own.state().filter(state -> state.covers(selector)).isPresent();
     }
 
     /** Thread-safe, like the next four methods. */
@@ -322,9 +328,11 @@ public final class RegistryCopy {
         return copies().anyMatch(copy -> copy.matches(query, entry));
     }
 
-    /** Returns whether any host of a selector has vanished within a time. Thread-safe. */
-    boolean hasVanishedHosts(Duration time) {
-        return copies().flatMap(copy -> copy.vanished().stream()).anyMatch(known -> known.hasAny(time));
+    /** Returns the hosts of selectors that have vanished within a time. Thread-safe. */
+    Set<InstanceId> vanishedWithin(Duration time) {
+        return copies().flatMap(copy -> copy.vanished().stream())
+                .flatMap(known -> known.within(time))
+                .collect(Collectors.toSet());
     }
 
     /** Returns the vanished hosts that a selector would choose, from the first namespace that has any. Thread-safe. */

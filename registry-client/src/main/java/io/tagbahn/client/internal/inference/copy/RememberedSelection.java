@@ -12,8 +12,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last selection of one set of values. Once it is no longer current, the next use makes a new one, which all who
- * ask meanwhile share. If that takes too long or fails, the former providers stand in. Thread-safe.
+ * The last selection of one set of values. Once it is no longer current, one run makes the next for all who need it.
+ * If that run has followed the change at once, the former providers stand in until it ends. Otherwise they may be of
+ * any age, so everybody waits. Thread-safe.
  */
 final class RememberedSelection {
     private final SparqlSelector selector;
@@ -21,7 +22,8 @@ final class RememberedSelection {
     private final Duration gracePeriod;
     private final SelectionHistory history;
     private final Consumer<RememberedSelection> listener;
-    private volatile boolean isRepeated;
+    private volatile boolean wasAsked;
+    private volatile boolean hasNewRepetition;
 
     /** Complete, unless it is null. */
     private volatile @Nullable CompletableFuture<SelectedHosts> last;
@@ -29,13 +31,7 @@ final class RememberedSelection {
     @GuardedBy("this")
     private @Nullable CompletableFuture<SelectedHosts> pending;
 
-    @GuardedBy("this")
-    private long pendingSinceNanos;
-
-    @GuardedBy("this")
-    private int waiters;
-
-    /** @param listener called with each new selection */
+    /** @param listener called after each new selection */
     RememberedSelection(
             SparqlSelector selector,
             Selections selections,
@@ -50,106 +46,112 @@ final class RememberedSelection {
     }
 
     /** See {@link SelectionMemory#select}. */
-    CompletableFuture<SelectedHosts> get(Urgency urgency, long patienceNanos) {
+    CompletableFuture<SelectedHosts> get(Urgency urgency) {
         long nowNanos = selections.nowNanos();
         history.usedNanos.lazySet(nowNanos);
+        if (!wasAsked) {
+            wasAsked = true;
+        } else if (!hasNewRepetition && urgency != Urgency.REFRESH) {
+            hasNewRepetition = true;
+            history.isRepeated = true;
+        }
         CompletableFuture<SelectedHosts> former = last;
-        if (former != null) {
-            if (!isRepeated) {
-                isRepeated = true;
-            }
-            if (former.resultNow().isCurrent(nowNanos)) {
-                return former;
-            }
+        if (former != null && former.resultNow().isCurrent(nowNanos)) {
+            return former;
         }
-        CompletableFuture<SelectedHosts> shared;
-        boolean isFirst;
-        long leftNanos;
-        synchronized (this) {
-            isFirst = pending == null;
-            shared = pending == null ? new CompletableFuture<>() : pending;
-            pending = shared;
-            waiters = isFirst ? 1 : waiters + 1;
-            pendingSinceNanos = isFirst ? nowNanos : pendingSinceNanos;
-            // The copy that will replace the hosts from the cache file may still be starting.
-            leftNanos = history.saved != null ? 0 : pendingSinceNanos + patienceNanos - nowNanos;
+        CompletableFuture<SelectedHosts> next = nextSelection(urgency, nowNanos);
+        if (next.isDone()) {
+            return next;
         }
-        if (isFirst) {
-            CompletableFuture<SelectedHosts> run = selections.select(selector, history, gracePeriod, urgency);
-            var _ = run.whenComplete((hosts, error) -> finish(shared, hosts, error));
-            var _ = shared.isDone() ? shared : Futures.cancelling(run, shared);
-        }
-        return shared.isDone() ? shared : await(shared, former != null, leftNanos);
+        return standIn(Optional.empty()).map(CompletableFuture::completedFuture).orElseGet(() -> {
+            CompletableFuture<SelectedHosts> own = next.copy();
+            var _ = own.whenComplete((_, _) -> skipIfUnwanted(next));
+            return own;
+        });
     }
 
-    private CompletableFuture<SelectedHosts> await(
-            CompletableFuture<SelectedHosts> shared, boolean hasFormer, long leftNanos) {
-        CompletableFuture<SelectedHosts> own = shared.copy();
-        if (hasFormer) {
-            selections.unlessDone(own, leftNanos, () -> standIn(Optional.empty()));
-        } else {
-            var _ = own.whenComplete((_, _) -> leave(shared));
-        }
-        return own;
+    /** Selects again ahead of the next use, if the copy has changed or the time matters. */
+    void refresh(long nowNanos, boolean followsTime) {
+        last().filter(hosts -> hosts.isOutdated() || (followsTime && hosts.isTimed() && !hosts.isCurrent(nowNanos)))
+                .ifPresent(_ -> nextSelection(Urgency.REFRESH, nowNanos));
     }
 
-    /** Skips the query of new values once nobody waits for it. */
-    private void leave(CompletableFuture<SelectedHosts> shared) {
+    private CompletableFuture<SelectedHosts> nextSelection(Urgency urgency, long nowNanos) {
+        CompletableFuture<SelectedHosts> next = new CompletableFuture<>();
         synchronized (this) {
-            if (!shared.equals(pending) || --waiters > 0) {
+            if (pending != null) {
+                return pending;
+            }
+            pending = next;
+            history.mayStandIn = history.ended != null
+                    || last().filter(hosts -> hosts.isRecent(nowNanos)).isPresent();
+        }
+        CompletableFuture<SelectedHosts> run = selections.select(selector, history, gracePeriod, urgency);
+        var _ = run.whenComplete((hosts, error) -> finish(next, hosts, error));
+        return next.isDone() ? next : Futures.cancelling(run, next);
+    }
+
+    /** Values that have come only once need no query after their call has ended, unless it has started. */
+    private void skipIfUnwanted(CompletableFuture<SelectedHosts> next) {
+        synchronized (this) {
+            if (!next.equals(pending) || history.isRepeated || history.isQuerying) {
                 return;
             }
             pending = null;
         }
-        shared.cancel(false);
+        next.cancel(false);
     }
 
     private void finish(
-            CompletableFuture<SelectedHosts> shared, @Nullable SelectedHosts hosts, @Nullable Throwable error) {
-        if (hosts != null) {
-            last = CompletableFuture.completedFuture(hosts);
-        }
+            CompletableFuture<SelectedHosts> next, @Nullable SelectedHosts hosts, @Nullable Throwable error) {
+        Optional<SelectedHosts> result = hosts != null
+                ? Optional.of(hosts)
+                : standIn(Optional.ofNullable(error).map(Futures::cause));
         synchronized (this) {
-            pending = shared.equals(pending) ? null : pending;
+            last = result.map(CompletableFuture::completedFuture).orElse(last);
+            pending = next.equals(pending) ? null : pending;
         }
-        if (hosts != null) {
-            listener.accept(this);
-            shared.complete(hosts);
-        } else {
-            standIn(Optional.ofNullable(error).map(Futures::cause))
-                    .ifPresentOrElse(shared::complete, () -> shared.completeExceptionally(error));
-        }
+        result.ifPresentOrElse(next::complete, () -> next.completeExceptionally(error));
+        result.ifPresent(_ -> listener.accept(this));
     }
 
     private Optional<SelectedHosts> standIn(Optional<Throwable> failure) {
-        CompletableFuture<SelectedHosts> former = last;
-        return former == null || history.saved != null
-                ? Optional.ofNullable(former).map(CompletableFuture::resultNow)
-                : selections.standIn(selector, history, gracePeriod, failure);
+        if (history.saved != null) {
+            return last(); // the copy that will replace these hosts may still be starting
+        }
+        return last().filter(_ -> history.mayStandIn)
+                .flatMap(former -> selections.standIn(former, history, gracePeriod, failure));
+    }
+
+    Optional<SelectedHosts> last() {
+        return Optional.ofNullable(last).map(CompletableFuture::resultNow);
     }
 
     SparqlSelector selector() {
         return selector;
     }
 
-    long usedNanos() {
-        return history.usedNanos.get();
-    }
-
     Duration gracePeriod() {
         return gracePeriod;
     }
 
+    long usedNanos() {
+        return history.usedNanos.get();
+    }
+
+    boolean isRepeated() {
+        return history.isRepeated;
+    }
+
     /** Returns whether the values have come again since the last call of this method. */
     boolean takeRepetition() {
-        boolean wasRepeated = isRepeated;
-        isRepeated = false;
-        return wasRepeated;
+        boolean had = hasNewRepetition;
+        hasNewRepetition = false;
+        return had;
     }
 
     int hostCount() {
-        CompletableFuture<SelectedHosts> former = last;
-        return former == null ? 0 : former.resultNow().ranking().rows().size();
+        return last().map(hosts -> hosts.ranking().rows().size()).orElse(0);
     }
 
     /** Returns the number of providers in the results of its query. */

@@ -11,7 +11,6 @@ import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.client.internal.watches.FollowedResult;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.SparqlSelector;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -46,18 +45,18 @@ final class SavedSelection {
     }
 
     /** Returns the saved hosts, if there are any. */
-    Optional<SelectedHosts> duringOutage(RegistryException failure, SelectionRun run, Duration lifetime) {
+    Optional<SelectedHosts> duringOutage(RegistryException failure, SelectionRun run) {
         result.failed(failure);
         return result.result().map(saved -> {
             if (savedRanking == null) {
                 savedRanking = SavedRankings.load(client, key, selector, saved);
             }
-            return hostsOf(saved, savedRanking, run, lifetime);
+            return hostsOf(saved, savedRanking, run);
         });
     }
 
     /** Adds the saved hosts to the copy's, on the copy's thread. Returns empty once none of them stays. */
-    Optional<SelectedHosts> afterOutage(Inferred found, SelectionRun run, Duration lifetime) {
+    Optional<SelectedHosts> afterOutage(Inferred found, SelectionRun run) {
         SemanticAnswer fresh = found.answer();
         retained.retain(result.result().orElseThrow(), client.config().kept().refillTime());
         result.answered(
@@ -67,11 +66,11 @@ final class SavedSelection {
             return Optional.empty();
         }
         Ranking ranking = fresh.matches().isEmpty() ? Objects.requireNonNull(savedRanking) : found.forCalls();
-        return result.result().map(merged -> hostsOf(merged, ranking, run, lifetime));
+        return result.result().map(merged -> hostsOf(merged, ranking, run));
     }
 
-    private SelectedHosts hostsOf(SemanticAnswer saved, Ranking ranking, SelectionRun run, Duration lifetime) {
+    private SelectedHosts hostsOf(SemanticAnswer saved, Ranking ranking, SelectionRun run) {
         SemanticAnswer answer = SavedRankings.withValues(saved, selector);
-        return new SelectedHosts(answer, ranking.withRowsOf(answer.matches()), run, lifetime);
+        return new SelectedHosts(answer, ranking.withRowsOf(answer.matches()), run, /* isTimed= */ true);
     }
 }

@@ -6,28 +6,36 @@ import io.tagbahn.client.internal.hosts.Ranking;
 import io.tagbahn.client.internal.inference.mirror.Lag;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
 
 /** The hosts that a selector with its values has chosen from one state of a copy. Immutable and thread-safe. */
 public final class SelectedHosts {
+    /** A selection that is in use is made again after this time, which keeps it in the record of callers. */
+    private static final Duration LIFETIME = Duration.ofSeconds(10);
+
+    /** The same if time alone may change it. */
+    static final Duration TIMED_LIFETIME = Duration.ofMillis(250);
+
     private final SemanticAnswer answer;
     private final Ranking ranking;
     private final SparqlSelector selector;
     private final Lag lag = new Lag();
-    private final Future<?> nextChange;
+    private final CompletableFuture<Long> nextChange;
     private final long askedNanos;
-    private final long expiresNanos;
+    private final long madeNanos;
+    private final boolean isTimed;
     private final boolean hadHosts;
 
-    /** @param lifetime how long the selection is current if the state does not change */
-    SelectedHosts(SemanticAnswer answer, Ranking ranking, SelectionRun run, Duration lifetime) {
+    /** @param isTimed whether time alone may change the selection, as with {@code NOW()} or during a grace period */
+    SelectedHosts(SemanticAnswer answer, Ranking ranking, SelectionRun run, boolean isTimed) {
         this.answer = answer;
         this.ranking = ranking;
         this.selector = run.selector();
         this.lag.add(run.lag()); // only the marks, because the rest has all providers of the query
         this.nextChange = run.nextChange();
         this.askedNanos = run.askedNanos();
-        this.expiresNanos = askedNanos + lifetime.toNanos();
+        this.madeNanos = run.nowNanos();
+        this.isTimed = isTimed;
         this.hadHosts = run.hadHosts();
     }
 
@@ -58,13 +66,24 @@ public final class SelectedHosts {
         return nextChange.isDone();
     }
 
-    boolean isCurrent(long nowNanos) {
-        return !isOutdated() && nowNanos - expiresNanos < 0;
+    boolean isTimed() {
+        return isTimed;
     }
 
-    /** Returns how much longer it is current if the copy does not change. */
-    Duration timeLeft(long nowNanos) {
-        return Duration.ofNanos(isOutdated() ? 0 : Math.max(0, expiresNanos - nowNanos));
+    Duration lifetime() {
+        return isTimed ? TIMED_LIFETIME : LIFETIME;
+    }
+
+    boolean isCurrent(long nowNanos) {
+        return !isOutdated() && nowNanos - madeNanos < lifetime().toNanos();
+    }
+
+    /** Returns whether no change, of the copy or of {@code NOW()}, has been unanswered for more than a moment. */
+    boolean isRecent(long nowNanos) {
+        long ageNanos = nowNanos - madeNanos;
+        return Math.min(ageNanos, nowNanos - nextChange.getNow(nowNanos)) < Lag.PATIENCE.toNanos()
+                && !(selector.lacksTime()
+                        && ageNanos >= TIMED_LIFETIME.plus(Lag.PATIENCE).toNanos());
     }
 
     /** Returns whether a later selection may have a change of which the client had heard by this time. */

@@ -21,6 +21,17 @@ final class SelectionHistory {
 
     final AtomicLong usedNanos = new AtomicLong();
 
+    /** Whether the values have come more than once. */
+    volatile boolean isRepeated;
+
+    /** Whether the former providers are recent enough to stand in during the present run. */
+    volatile boolean mayStandIn;
+
+    volatile boolean isQuerying;
+
+    /** The last use of which the registry has been told. */
+    volatile OptionalLong reportedNanos = OptionalLong.empty();
+
     /** The providers of the last selection, or null until there is one. */
     volatile @Nullable List<String> chosen;
 

@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,11 +52,12 @@ final class SelectionRun {
     // These describe the last pass.
     private Effort effort = Effort.NONE;
     private Lag lag = new Lag();
-    private CompletableFuture<Void> nextChange;
+    private CompletableFuture<Long> nextChange;
     private long askedNanos;
     private long queuedNanos;
     private boolean needsQuery;
     private boolean usesFormerProviders;
+    private boolean hasLostHost;
     private @Nullable Runnable request;
 
     /** @param mayWait false if the run fails instead of fetching data */
@@ -86,7 +86,7 @@ final class SelectionRun {
         effort = next;
         lag = new Lag();
         nextChange = data.nextChange();
-        askedNanos = client.nanos().getAsLong();
+        askedNanos = nowNanos();
         needsQuery = false;
         usesFormerProviders = false;
         request = null;
@@ -116,7 +116,9 @@ final class SelectionRun {
     private void queue() {
         queuedNanos = askedNanos;
         CompletableFuture<?> query = data.queue().submit(selector.text(), urgency, () -> {
+            history.isQuerying = true;
             pass(Effort.QUERY);
+            history.isQuerying = false;
             return selector;
         });
         var _ = Futures.cancelling(query, result);
@@ -127,7 +129,7 @@ final class SelectionRun {
     }
 
     private void sendRequest(Runnable task, boolean waits) {
-        CompletableFuture<Void> change = nextChange;
+        CompletableFuture<Long> change = nextChange;
         if (waits && data.isClosed()) {
             throw new Unreachable("the semantic copy or its client is closed");
         }
@@ -139,8 +141,8 @@ final class SelectionRun {
             }
         });
         if (waits) {
-            CompletableFuture<Void> wakeUp = change.copy();
-            client.polling().after(RECHECK, () -> wakeUp.complete(null));
+            CompletableFuture<Long> wakeUp = change.copy();
+            client.polling().after(RECHECK, () -> wakeUp.complete(0L));
             var _ = wakeUp.thenRun(() -> pass(Effort.NONE));
         }
     }
@@ -153,7 +155,7 @@ final class SelectionRun {
     /** Returns the providers of a namespace, or empty if that needs more than the effort of this pass. */
     Optional<QueryResults.Found> providersIn(SelectorRuns runs, ProviderState state) {
         QueryResults results = history.results.computeIfAbsent(runs, _ -> new QueryResults());
-        Optional<QueryResults.Found> known = results.in(state);
+        Optional<QueryResults.Found> known = results.in(state, /* keepsFormer= */ history.mayStandIn);
         if (known.isPresent() && !selector.lacksTime()) {
             return known;
         }
@@ -162,10 +164,10 @@ final class SelectionRun {
             try {
                 return query(runs, state.graph().facts()).map(providers -> results.succeeded(state, providers));
             } catch (InvalidArgument e) {
-                if (!results.hasFound() && history.ended == null) {
+                if (!results.hasFound() && !history.isRepeated && history.ended == null) {
                     throw e; // the next call with new values may have more luck, so they get no pause
                 }
-                results.failed(selector, state, e, askedNanos, client.nanos().getAsLong());
+                results.failed(selector, state, e, askedNanos, nowNanos());
                 failure = Optional.of(e);
             }
         }
@@ -206,6 +208,16 @@ final class SelectionRun {
                 };
     }
 
+    /** Notes that a host of the former providers has gone. Only the next graph may have its successor. */
+    void lostHost() {
+        hasLostHost = true;
+        lag.isStaleSince(askedNanos);
+    }
+
+    boolean hasLostHost() {
+        return hasLostHost;
+    }
+
     /** Returns whether the last pass may have another result soon, even if the state does not change. */
     boolean isProvisional() {
         return request != null || usesFormerProviders || selector.lacksTime();
@@ -227,8 +239,12 @@ final class SelectionRun {
         return lag;
     }
 
-    Future<?> nextChange() {
+    CompletableFuture<Long> nextChange() {
         return nextChange;
+    }
+
+    long nowNanos() {
+        return client.nanos().getAsLong();
     }
 
     long askedNanos() {

@@ -3,6 +3,7 @@ package io.tagbahn.client.internal.inference.copy;
 
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.client.internal.hosts.Ranking;
 import io.tagbahn.client.internal.inference.copy.SelectionRun.Effort;
 import io.tagbahn.client.internal.inference.mirror.Inferred;
 import io.tagbahn.client.internal.inference.mirror.OntologySource;
@@ -14,8 +15,8 @@ import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.concurrent.Futures;
-import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Freshness;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.SparqlSelector;
@@ -23,22 +24,17 @@ import io.tagbahn.semantics.internal.selection.FactGraph;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * The one path from a selector with its values to its hosts. It selects from the copy's state, and falls back on the
  * hosts that have vanished, or on the cache file. It also reports and saves each selection. Thread-safe.
  */
 public final class Selections {
-    /** A selection that is in use is made again after this time, which keeps it in the record of callers. */
-    private static final Duration LIFETIME = Duration.ofSeconds(10);
-
-    /** The same if it depends on the time, as it does with {@code NOW()} or during a grace period. */
-    private static final Duration TIMED_LIFETIME = Duration.ofMillis(250);
-
     private final ClientContext client;
     private final OntologySource ontologies;
     private final RegistryCopy data;
@@ -89,8 +85,15 @@ public final class Selections {
         history.chosen = chosen;
         recent.remember(selector, history.lastUse(client.nanos()));
         if (run.lag().registryFailure().isEmpty()) {
-            reports.selected(
-                    selector, new QueryReports.Selected(found.examined().matches(), run.lag()), run.hasAnswered());
+            QueryReports.Selected selected =
+                    new QueryReports.Selected(found.examined().matches(), run.lag());
+            OptionalLong usedNanos = OptionalLong.of(history.usedNanos.get());
+            if (usedNanos.equals(history.reportedNanos)) {
+                reports.answered(selector, () -> Optional.of(selected)); // a refresh is no use
+            } else {
+                history.reportedNanos = usedNanos;
+                reports.selected(selector, selected, run.hasAnswered());
+            }
             if (history.saved == null && client.config().kept().file().isPresent()) {
                 LookupQuery.Semantic key = ontologies.cacheKey(selector);
                 client.save(key, found.answer(), Duration.ZERO);
@@ -106,24 +109,29 @@ public final class Selections {
             return CompletableFuture.completedFuture(hosts);
         }
         return data.selectVanished(run.selector(), gracePeriod, isWanted)
-                .handle((vanished, error) -> error != null || vanished.isEmpty()
+                .handle((vanished, error) -> error == null && vanished.isEmpty()
                         ? hosts
-                        : hostsOf(run, markedStale(vanished.get()), /* isTimed= */ true));
+                        : hostsOf(
+                                run,
+                                error == null
+                                        ? vanished.get()
+                                                .withMarksOf(markedStale(
+                                                        vanished.get().examined()))
+                                        : found,
+                                /* isTimed= */ true));
     }
 
     private boolean needsVanished(SelectedHosts hosts, Duration gracePeriod) {
         return hosts.answer().matches().stream().noneMatch(SemanticAnswers::canTakeCalls)
-                && data.hasVanishedHosts(gracePeriod);
+                && !data.vanishedWithin(gracePeriod).isEmpty();
     }
 
-    private static Inferred markedStale(Inferred found) {
-        SemanticAnswer all = found.examined();
-        return found.withMarksOf(SemanticAnswers.marked(all, all.degradedReason(), new Freshness(Duration.ZERO, true)));
+    private static SemanticAnswer markedStale(SemanticAnswer answer) {
+        return SemanticAnswers.marked(answer, answer.degradedReason(), new Freshness(Duration.ZERO, true));
     }
 
     private SelectedHosts hostsOf(SelectionRun run, Inferred found, boolean isTimed) {
-        return new SelectedHosts(
-                found.answer(), found.forCalls(), run, isTimed || run.isProvisional() ? TIMED_LIFETIME : LIFETIME);
+        return new SelectedHosts(found.answer(), found.forCalls(), run, isTimed || run.isProvisional());
     }
 
     /** Serves the hosts that an earlier process has saved, if an outage leaves the state without an answer. */
@@ -139,7 +147,7 @@ public final class Selections {
             saved = new SavedSelection(client, run.selector(), ontologies.cacheKey(run.selector()), data, outages);
         }
         run.lag().registryFailed(failure);
-        Optional<SelectedHosts> hosts = saved.duringOutage(failure, run, TIMED_LIFETIME);
+        Optional<SelectedHosts> hosts = saved.duringOutage(failure, run);
         history.saved = hosts.isPresent() ? saved : null;
         return hosts.map(CompletableFuture::completedFuture).orElseGet(() -> CompletableFuture.failedFuture(failure));
     }
@@ -151,7 +159,7 @@ public final class Selections {
             return CompletableFuture.failedFuture(failure.get());
         }
         return CompletableFuture.supplyAsync(
-                () -> saved.afterOutage(found, run, TIMED_LIFETIME).orElseGet(() -> {
+                () -> saved.afterOutage(found, run).orElseGet(() -> {
                     history.saved = null;
                     return hostsOf(run, found, /* isTimed= */ true);
                 }),
@@ -159,33 +167,36 @@ public final class Selections {
     }
 
     /**
-     * Returns the present hosts of the providers that the query found last. It is empty if they have none, and hosts
-     * that have vanished may qualify.
+     * Returns the present hosts of the former providers, for use while the query is running or failing.
      *
-     * @param failure why there is no new selection, unless that is merely slow
+     * @param failure why there is no new selection, unless it is on its way
      */
     Optional<SelectedHosts> standIn(
-            SparqlSelector selector, SelectionHistory history, Duration gracePeriod, Optional<Throwable> failure) {
-        SelectionRun run = new SelectionRun(selector, history, data, Urgency.AWAITED, /* mayWait= */ false);
-        CompletableFuture<Inferred> found = run.start(Effort.FORMER_GRAPH);
-        if (failure.orElse(null) instanceof InvalidArgument invalid) {
+            SelectedHosts former, SelectionHistory history, Duration gracePeriod, Optional<Throwable> failure) {
+        SelectionRun run = new SelectionRun(former.selector(), history, data, Urgency.AWAITED, /* mayWait= */ false);
+        Inferred found = run.start(Effort.FORMER_GRAPH).exceptionally(_ -> null).join();
+        if (found == null) {
+            return Optional.empty();
+        } else if (failure.orElse(null) instanceof InvalidArgument invalid) {
             run.lag().reasoningFailed(invalid);
         }
-        return Optional.ofNullable(found.exceptionally(_ -> null).join())
-                .map(former -> hostsOf(run, former, /* isTimed= */ true))
-                .filter(hosts -> !needsVanished(hosts, gracePeriod));
+        SelectedHosts hosts = hostsOf(run, found, /* isTimed= */ true);
+        if (needsVanished(hosts, gracePeriod)) {
+            return amongVanished(former, run, gracePeriod);
+        }
+        // A host that has left stays for a moment, because the query may be about to find its successor.
+        return Optional.of(failure.isEmpty() && run.hasLostHost() && former.isRecent(nowNanos()) ? former : hosts);
     }
 
-    /** Completes a selection with a substitute after some time, if it is still missing and there is one. */
-    void unlessDone(
-            CompletableFuture<SelectedHosts> hosts, long delayNanos, Supplier<Optional<SelectedHosts>> substitute) {
-        Runnable substitution = () -> substitute.get().ifPresent(hosts::complete);
-        if (delayNanos <= 0 || client.isClosed()) {
-            substitution.run();
-        } else {
-            Scheduler.Scheduled due = client.timer().after(Duration.ofNanos(delayNanos), substitution);
-            var _ = hosts.whenComplete((_, _) -> due.cancel());
-        }
+    /** Returns those hosts of a former selection that have vanished, until all that have vanished are ranked. */
+    private Optional<SelectedHosts> amongVanished(SelectedHosts former, SelectionRun run, Duration gracePeriod) {
+        Set<InstanceId> vanished = data.vanishedWithin(gracePeriod);
+        Set<InstanceId> others = SemanticAnswers.ids(former.answer());
+        others.removeAll(vanished);
+        SemanticAnswer rest = ontologies.cacheKey(former.selector()).without(former.answer(), others);
+        Ranking ranking = former.ranking().filter(host -> vanished.contains(host.id()));
+        return Optional.of(new SelectedHosts(markedStale(rest), ranking, run, /* isTimed= */ true))
+                .filter(hosts -> !hosts.answer().matches().isEmpty());
     }
 
     /** Reports that a watched selector selects nothing, if it is invalid. */

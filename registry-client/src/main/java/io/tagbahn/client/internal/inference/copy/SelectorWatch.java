@@ -2,10 +2,10 @@
 package io.tagbahn.client.internal.inference.copy;
 
 import io.tagbahn.client.SemanticAnswer;
-import io.tagbahn.client.internal.inference.mirror.Lag;
 import io.tagbahn.client.internal.inference.mirror.QueryQueue.Urgency;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.PollingContext;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.concurrent.Scheduler;
@@ -80,7 +80,7 @@ public final class SelectorWatch {
     private void refresh() {
         CompletableFuture<SelectedHosts> next = awaited;
         if (next == null) {
-            next = selection.get(delivered.isEmpty() ? Urgency.AWAITED : Urgency.REFRESH, Lag.PATIENCE.toNanos());
+            next = selection.get(delivered.isEmpty() ? Urgency.AWAITED : Urgency.REFRESH);
             var _ = next.isDone() ? next : next.whenComplete((_, _) -> refreshSoon());
         }
         awaited = next.isDone() ? null : next;
@@ -94,7 +94,7 @@ public final class SelectorWatch {
         } else {
             SelectedHosts hosts = next.resultNow();
             publish(hosts);
-            pause = hosts.timeLeft(client.nanos().getAsLong());
+            pause = hosts.isOutdated() ? PollingContext.PAUSE : hosts.lifetime();
         }
         try {
             nextRefresh = client.timer().after(pause, this::refreshSoon);

@@ -142,9 +142,9 @@ public final class VanishedProviders {
         }
     }
 
-    /** Returns whether any host has vanished within a time. Thread-safe. */
-    public boolean hasAny(Duration gracePeriod) {
-        return entriesWithin(gracePeriod).findAny().isPresent();
+    /** Returns the hosts that have vanished within a time. Thread-safe. */
+    public Stream<InstanceId> within(Duration gracePeriod) {
+        return entriesWithin(gracePeriod).map(entry -> entry.host().id());
     }
 
     private Stream<Entry> entriesWithin(Duration gracePeriod) {
@@ -155,7 +155,7 @@ public final class VanishedProviders {
     /** Returns the ranking of the vanished hosts, or empty if the selector chooses none of them. Thread-safe. */
     public CompletableFuture<Optional<Inferred>> select(
             SparqlSelector selector, Duration gracePeriod, BooleanSupplier isWanted) {
-        if (!hasAny(gracePeriod)) {
+        if (within(gracePeriod).findAny().isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         long askedNanos = tags.client().nanos().getAsLong();
