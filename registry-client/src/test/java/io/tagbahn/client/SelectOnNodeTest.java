@@ -142,7 +142,7 @@ final class SelectOnNodeTest {
             client.setStatus(before.id(), InstanceStatus.DRAINING);
             return;
         } else if (before != null) {
-            running.remove(port).close();
+            before.close();
         }
         running.put(
                 port,
@@ -191,6 +191,26 @@ final class SelectOnNodeTest {
         List<CallerRow> rows = own.inventory().callers(CallersQuery.ALL).callers();
         assertThat(rows).singleElement().matches(CallerRow::infers);
         assertThat(rows.getFirst().query()).endsWith("--bind currency=:EUR --bind max=…");
+    }
+
+    @Test
+    void recordFollowsAChangedSelectionAndALateValue() throws IOException, InterruptedException {
+        Registration acme = deploy(own, "acme", 1, "EUR", 1);
+        awaitProviders(1);
+        assertThat(isSafeToDrain(acme)).isFalse();
+        Registration globex = deploy(own, "globex", 2, "EUR", 2);
+        awaitProviders(2);
+        for (int max = 2; max < 150; max++) {
+            assertThat(providersOf(post(cluster.node(0), body(CHEAPEST, Map.of("currency", ":EUR", "max", "" + max)))))
+                    .hasSize(2);
+        }
+        assertThat(isSafeToDrain(acme)).isTrue();
+
+        assertThat(providersOf(post(cluster.node(0), body(CHEAPEST, Map.of("currency", ":EUR", "max", "1")))))
+                .hasSize(1);
+
+        assertThat(isSafeToDrain(acme)).isFalse();
+        assertThat(isSafeToDrain(globex)).isTrue();
     }
 
     @Test
@@ -246,10 +266,11 @@ final class SelectOnNodeTest {
         }
         awaitProviders(8);
         Node node = cluster.node(0);
+        String allVariables =
+                "abcdefghijklmnopq".chars().mapToObj(name -> "?" + (char) name).collect(Collectors.joining(", "));
         JsonObject slow = body(
                 "SELECT ?provider { ?provider ?a ?b . ?c ?d ?e . ?f ?g ?h . ?i ?j ?k . ?l ?m ?n . ?o ?p ?q"
-                        + " FILTER (CONCAT(STR(?a), STR(?b), STR(?c), STR(?d), STR(?e), STR(?f), STR(?g), STR(?h), STR(?i),"
-                        + " STR(?j), STR(?k), STR(?l), STR(?m), STR(?n), STR(?o), STR(?p), STR(?q)) = '') }",
+                        + " FILTER (isBlank(COALESCE(" + allVariables + "))) }",
                 Map.of());
         try (RegistryClient client =
                 RegistryClient.connect(TestClients.patient(node).withNamespace(namespace))) {
@@ -270,7 +291,9 @@ final class SelectOnNodeTest {
             } while (flood.stream().anyMatch(response -> !response.isDone()));
 
             assertThat(flood.stream().map(CompletableFuture::join))
-                    .allMatch(response -> response.statusCode() == 429 || response.statusCode() == 503)
+                    .allSatisfy(response -> assertThat(response.statusCode())
+                            .as(response.body())
+                            .isIn(429, 503))
                     .anyMatch(response -> response.body().contains("too many concurrent"))
                     .anyMatch(response -> response.body().contains("took longer"));
         }

@@ -94,7 +94,11 @@ public final class SnapshotUpdater {
                             before.stream().filter(host -> !outdated.contains(host.id())), more.stream())
                     .sorted(Comparator.comparing(Instance::id))
                     .toList();
-            next.compute(entry, (_, _) -> after.isEmpty() ? null : after);
+            if (after.isEmpty()) {
+                next.remove(entry);
+            } else {
+                next.put(entry, after);
+            }
             if (before.isEmpty() != after.isEmpty()) {
                 Tag tag = Tag.parse(entry);
                 if (!(tag instanceof ServiceName)) {

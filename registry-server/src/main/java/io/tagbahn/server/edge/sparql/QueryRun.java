@@ -118,7 +118,8 @@ final class QueryRun {
                     throw new InvalidArgument(
                             "query",
                             "this is a selector, and finds nothing here, because descriptions are not asserted in this"
-                                    + " endpoint's graph; send it to /v1/select, or run 'tagbahn discover --sparql FILE'");
+                                    + " endpoint's graph; send it to /v1/select,"
+                                    + " or run 'tagbahn discover --sparql FILE'");
                 }
                 ResultsWriter.create().lang(format.table()).write(out, limited(rows));
             }

@@ -77,6 +77,10 @@ final class Selections {
             Providers providers,
             ProviderRanking ranking) {
 
+        int selectionHash() {
+            return 31 * System.identityHashCode(state) + providers.selectionHash();
+        }
+
         Availability availability() {
             return Availability.best(ranking.examined(), RankedProvider::availability);
         }
@@ -89,6 +93,7 @@ final class Selections {
     private final InstantSource clock;
     private final Reasoning reasoning;
     private final SelectionReports reports;
+    private final RecentReports recent = new RecentReports();
     private final Cache<String, Parsed> parsed = Caffeine.newBuilder()
             .executor(Runnable::run)
             .maximumWeight(PARSED_CHARS_MAX)
@@ -140,8 +145,10 @@ final class Selections {
                 .map(service -> explain(service, searched, best, budget))
                 .orElse(List.of());
         checkSize(providers, explanation);
-        record(selector, searched, best, context, budget);
         long nowNanos = ticker.getAsLong();
+        int selectionHash = searched.stream().map(Found::selectionHash).toList().hashCode();
+        recent.reportIfNew(
+                selector, selectionHash, context, nowNanos, () -> record(selector, searched, best, context, budget));
         long ageNanos = searched.stream()
                 .mapToLong(found -> found.snapshot().ageNanos(nowNanos))
                 .max()
