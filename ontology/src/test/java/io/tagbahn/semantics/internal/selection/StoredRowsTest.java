@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.selection;
 
+import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -282,7 +283,7 @@ class StoredRowsTest {
             steps.put(providers, budget.steps());
         }
 
-        assertThat(steps.get(1_000)).isLessThanOrEqualTo(10 * steps.get(100));
+        assertThat(steps.get(1_000)).isLessThanOrEqualTo(10 * Objects.requireNonNull(steps.get(100)));
     }
 
     @ParameterizedTest

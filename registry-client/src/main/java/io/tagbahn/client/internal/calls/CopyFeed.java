@@ -69,8 +69,8 @@ public final class CopyFeed implements HostFeed {
     }
 
     @Override
-    public CompletableFuture<SelectedHosts> select(SparqlSelector selector, Urgency urgency) {
-        return copy.select(selector, gracePeriod, urgency);
+    public CompletableFuture<SelectedHosts> select(SparqlSelector selector, Urgency urgency, boolean isRetry) {
+        return copy.select(selector, gracePeriod, urgency, isRetry);
     }
 
     @Override
@@ -84,6 +84,11 @@ public final class CopyFeed implements HostFeed {
         if (!diagnostics.isEmpty()) {
             warningLog.report(new CallTarget.Selected(selector), diagnostics);
         }
+    }
+
+    @Override
+    public boolean hasArrived(Instance host, long afterNanos) {
+        return copy.hasArrived(host, afterNanos);
     }
 
     @Override

@@ -35,7 +35,7 @@ public interface HostFeed extends AutoCloseable {
     }
 
     /** Selects the hosts for the values of a call, as {@link SelectionMemory#select} does. */
-    default CompletableFuture<SelectedHosts> select(SparqlSelector selector, Urgency urgency) {
+    default CompletableFuture<SelectedHosts> select(SparqlSelector selector, Urgency urgency, boolean isRetry) {
         throw new IllegalStateException("cannot run " + selector);
     }
 
@@ -46,6 +46,11 @@ public interface HostFeed extends AutoCloseable {
 
     /** Returns whether {@link #select} could still select a host. */
     default boolean lists(Instance host) {
+        return false;
+    }
+
+    /** Returns whether {@link #lists} has become true after a time. */
+    default boolean hasArrived(Instance host, long afterNanos) {
         return false;
     }
 

@@ -18,6 +18,8 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the selections of one caller into rosters. All of them share the caller's {@link HostPool}, in which a host
@@ -47,6 +49,13 @@ final class SelectionRosters {
 
     @GuardedBy("this")
     private int selectedCount;
+
+    /** A selection from the last state in which restarts were looked for. */
+    @GuardedBy("this")
+    private @Nullable SelectedHosts checked;
+
+    @GuardedBy("this")
+    private long checkedNanos;
 
     /** Hosts that have vanished or come from the cache file, and whether each was selected since the last sweep. */
     @GuardedBy("this")
@@ -101,10 +110,37 @@ final class SelectionRosters {
     }
 
     private synchronized HostRoster remember(SelectedHosts selection) {
+        forgetRestarted(selection);
         if (bySelection.size() >= ROSTERS_MAX) {
             bySelection.clear();
         }
         return bySelection.computeIfAbsent(selection, this::newRoster);
+    }
+
+    /** A host that refused connections, left and returned is another process, which starts without those failures. */
+    @GuardedBy("this")
+    private void forgetRestarted(SelectedHosts selection) {
+        if (checked == null || checked.isOutdated()) {
+            long sinceNanos = checkedNanos;
+            checked = selection;
+            checkedNanos = context.nanos().getAsLong();
+            if (release(host -> !host.isReachable() && feed.hasArrived(host.instance(), sinceNanos))) {
+                forgetLists();
+            }
+        }
+    }
+
+    /** Returns whether it has released any host. */
+    @GuardedBy("this")
+    private boolean release(Predicate<TrackedHost> isGone) {
+        List<TrackedHost> gone = selectedNanos.keySet().stream().filter(isGone).toList();
+        int removed = 0;
+        for (TrackedHost host : gone) {
+            removed += Objects.requireNonNull(selectedNanos.remove(host)).isPresent() ? 1 : 0;
+            context.pool().release(host, context.nanos().getAsLong());
+        }
+        hostsChanged(0, removed);
+        return !gone.isEmpty();
     }
 
     private synchronized HostRoster newRoster(SelectedHosts selection) {
@@ -170,14 +206,8 @@ final class SelectionRosters {
     synchronized List<List<TrackedHost>> sweep() {
         kept.values().removeIf(isInUse -> !isInUse);
         kept.replaceAll((_, _) -> false);
-        int removed = 0;
-        for (TrackedHost host : List.copyOf(selectedNanos.keySet())) {
-            if (!feed.lists(host.instance()) && !kept.containsKey(host)) {
-                removed += Objects.requireNonNull(selectedNanos.remove(host)).isPresent() ? 1 : 0;
-                context.pool().release(host, context.nanos().getAsLong());
-            }
-        }
-        hostsChanged(0, removed);
+        Set<TrackedHost> inUse = kept.keySet();
+        release(host -> !feed.lists(host.instance()) && !inUse.contains(host));
         List<List<TrackedHost>> groups = List.copyOf(peerGroups);
         peerGroups.clear();
         forgetLists();

@@ -60,8 +60,13 @@ record UsableHosts(HostFeed feed, Predicate<Instance> isCallable) implements Hos
     }
 
     @Override
-    public CompletableFuture<SelectedHosts> select(SparqlSelector selector, Urgency urgency) {
-        return feed.select(selector, urgency);
+    public CompletableFuture<SelectedHosts> select(SparqlSelector selector, Urgency urgency, boolean isRetry) {
+        return feed.select(selector, urgency, isRetry);
+    }
+
+    @Override
+    public boolean hasArrived(Instance host, long afterNanos) {
+        return feed.hasArrived(host, afterNanos);
     }
 
     @Override

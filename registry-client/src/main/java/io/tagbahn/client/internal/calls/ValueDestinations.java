@@ -65,7 +65,7 @@ final class ValueDestinations {
 
         @Override
         public CompletableFuture<HostRoster> awaitRoster() {
-            CompletableFuture<HostRoster> roster = select(firstUrgency);
+            CompletableFuture<HostRoster> roster = select(firstUrgency, /* isRetry= */ lastFailure != null);
             if (roster.state() == Future.State.SUCCESS) {
                 return roster;
             }
@@ -77,8 +77,8 @@ final class ValueDestinations {
                     error -> mayWaitAfter(error) ? selectLater(error) : CompletableFuture.failedFuture(error));
         }
 
-        private CompletableFuture<HostRoster> select(Urgency urgency) {
-            CompletableFuture<SelectedHosts> hosts = feed.select(selector, urgency);
+        private CompletableFuture<HostRoster> select(Urgency urgency, boolean isRetry) {
+            CompletableFuture<SelectedHosts> hosts = feed.select(selector, urgency, isRetry);
             if (hosts.state() == Future.State.SUCCESS) {
                 return rosters.rosterOf(hosts.resultNow()).first();
             }
@@ -108,7 +108,7 @@ final class ValueDestinations {
 
         @Override
         public CompletableFuture<HostRoster> rosterForRetry(HostRoster used, Urgency urgency) {
-            return select(urgency).exceptionally(_ -> used);
+            return select(urgency, /* isRetry= */ true).exceptionally(_ -> used);
         }
 
         @Override

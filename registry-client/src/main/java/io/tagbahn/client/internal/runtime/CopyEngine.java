@@ -36,7 +36,8 @@ public interface CopyEngine {
     CompletableFuture<SemanticAnswer> lookUp(SparqlSelector selector, Urgency urgency);
 
     /** Selects the hosts for the values of a call, as {@link SelectionMemory#select} does. */
-    CompletableFuture<SelectedHosts> select(SparqlSelector selector, Duration gracePeriod, Urgency urgency);
+    CompletableFuture<SelectedHosts> select(
+            SparqlSelector selector, Duration gracePeriod, Urgency urgency, boolean isRetry);
 
     /**
      * Runs a selector once, without telling the registry. The result is empty if that fails, unless all values would be
@@ -60,6 +61,9 @@ public interface CopyEngine {
 
     /** Returns whether some value of a selector could still select a host. */
     boolean lists(Instance host);
+
+    /** Returns whether {@link #lists} has become true after a time. */
+    boolean hasArrived(Instance host, long afterNanos);
 
     /** Returns whether a host with this entry would match a query. */
     boolean matches(MatchQuery query, String entry);

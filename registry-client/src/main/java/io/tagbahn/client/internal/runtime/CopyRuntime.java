@@ -151,6 +151,11 @@ public final class CopyRuntime implements CopyEngine {
     }
 
     @Override
+    public boolean hasArrived(Instance host, long afterNanos) {
+        return data.hasArrived(host.id(), afterNanos);
+    }
+
+    @Override
     public boolean lists(Instance host) {
         return data.lists(host);
     }
@@ -171,8 +176,9 @@ public final class CopyRuntime implements CopyEngine {
     }
 
     @Override
-    public CompletableFuture<SelectedHosts> select(SparqlSelector selector, Duration gracePeriod, Urgency urgency) {
-        return memory.select(selector, gracePeriod, urgency);
+    public CompletableFuture<SelectedHosts> select(
+            SparqlSelector selector, Duration gracePeriod, Urgency urgency, boolean isRetry) {
+        return memory.select(selector, gracePeriod, urgency, isRetry);
     }
 
     @Override
@@ -186,7 +192,7 @@ public final class CopyRuntime implements CopyEngine {
         if (closed) {
             return CompletableFuture.failedFuture(closedFailure());
         }
-        CompletableFuture<SelectedHosts> selected = select(selector, Duration.ZERO, urgency);
+        CompletableFuture<SelectedHosts> selected = select(selector, Duration.ZERO, urgency, /* isRetry= */ false);
         CompletableFuture<SelectedHosts> inTime = selected.isDone()
                 ? selected
                 : new QueryDeadline(runtime.nanos(), runtime.config().inference()).limit(selected, runtime.timer());

@@ -309,6 +309,12 @@ final class NamespaceCopy implements NamespaceTags.Listener {
                 .isPresent();
     }
 
+    /** Thread-safe. */
+    boolean hasArrived(InstanceId id, long afterNanos) {
+        return states.filter(known -> known.changes().watches().hasArrived(id, afterNanos))
+                .isPresent();
+    }
+
     private Optional<Instance> find(InstanceId id) {
         return states.flatMap(known -> known.changes().watches().find(id));
     }

@@ -205,6 +205,11 @@ public final class RegistryCopy {
         return copies().anyMatch(copy -> copy.lists(host));
     }
 
+    /** Returns whether a host has entered such a state after a time, whether or not it is new. Thread-safe. */
+    public boolean hasArrived(InstanceId id, long afterNanos) {
+        return copies().anyMatch(copy -> copy.hasArrived(id, afterNanos));
+    }
+
     /** Thread-safe. */
     SelectionLog selectionLog() {
         return selectionLog;

@@ -46,12 +46,12 @@ final class RememberedSelection {
     }
 
     /** See {@link SelectionMemory#select}. */
-    CompletableFuture<SelectedHosts> get(Urgency urgency) {
+    CompletableFuture<SelectedHosts> get(Urgency urgency, boolean isRetry) {
         long nowNanos = selections.nowNanos();
         history.usedNanos.lazySet(nowNanos);
         if (!wasAsked) {
             wasAsked = true;
-        } else if (!hasNewRepetition && urgency != Urgency.REFRESH) {
+        } else if (!hasNewRepetition && !isRetry) {
             hasNewRepetition = true;
             history.isRepeated = true;
         }

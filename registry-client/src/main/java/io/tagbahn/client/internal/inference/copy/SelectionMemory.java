@@ -63,11 +63,13 @@ public final class SelectionMemory {
      * otherwise on a thread that must not block. Cancelling it skips a query that nobody else needs.
      *
      * @param gracePeriod how long hosts that have vanished are selected if no others qualify
+     * @param isRetry whether the same call has asked before, which is no repetition of the values
      */
-    public CompletableFuture<SelectedHosts> select(SparqlSelector selector, Duration gracePeriod, Urgency urgency) {
+    public CompletableFuture<SelectedHosts> select(
+            SparqlSelector selector, Duration gracePeriod, Urgency urgency, boolean isRetry) {
         Key key = new Key(selector, gracePeriod);
         RememberedSelection selection = byKey.get(key);
-        return (selection != null ? selection : add(key)).get(urgency);
+        return (selection != null ? selection : add(key)).get(urgency, isRetry);
     }
 
     private synchronized RememberedSelection add(Key key) {

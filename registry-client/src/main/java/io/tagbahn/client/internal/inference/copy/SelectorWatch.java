@@ -80,7 +80,7 @@ public final class SelectorWatch {
     private void refresh() {
         CompletableFuture<SelectedHosts> next = awaited;
         if (next == null) {
-            next = selection.get(delivered.isEmpty() ? Urgency.AWAITED : Urgency.REFRESH);
+            next = selection.get(delivered.isEmpty() ? Urgency.AWAITED : Urgency.REFRESH, /* isRetry= */ false);
             var _ = next.isDone() ? next : next.whenComplete((_, _) -> refreshSoon());
         }
         awaited = next.isDone() ? null : next;

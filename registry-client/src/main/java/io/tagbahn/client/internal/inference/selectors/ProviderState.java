@@ -89,6 +89,8 @@ public record ProviderState(
         Hosts present = hostsOf(tag);
         if (former.equals(present) || former.status() == Status.UNKNOWN) {
             return present;
+        } else if (former.found().instances().isEmpty()) {
+            return former; // without a host, the former graph could not tell which statements were the provider's own
         }
         Map<InstanceId, Instance> kept = new LinkedHashMap<>();
         for (Instance host : former.found().instances()) {

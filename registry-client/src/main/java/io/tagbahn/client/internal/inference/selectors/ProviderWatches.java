@@ -45,8 +45,11 @@ public final class ProviderWatches implements HostWatches.Subscriber {
         }
     }
 
-    /** @param tags the number of watched tags that list the instance */
-    private record Listing(Instance instance, int tags) {}
+    /**
+     * @param tags the number of watched tags that list the instance
+     * @param sinceNanos since when some tag has listed it
+     */
+    private record Listing(Instance instance, int tags, long sinceNanos) {}
 
     private final HostWatches watches;
     private final ProviderChanges changes;
@@ -101,7 +104,9 @@ public final class ProviderWatches implements HostWatches.Subscriber {
         watched.ids = found.instances().stream().map(Instance::id).collect(Collectors.toUnmodifiableSet());
         found.instances()
                 .forEach(host -> listings.merge(
-                        host.id(), new Listing(host, 1), (known, one) -> new Listing(host, known.tags() + 1)));
+                        host.id(),
+                        new Listing(host, 1, nanos.getAsLong()),
+                        (known, one) -> new Listing(host, known.tags() + 1, known.sinceNanos())));
         unlist(before);
         before.found().instances().stream()
                 .filter(host -> !watched.ids.contains(host.id()))
@@ -117,7 +122,9 @@ public final class ProviderWatches implements HostWatches.Subscriber {
         for (Instance host : hosts.found().instances()) {
             listings.computeIfPresent(
                     host.id(),
-                    (id, known) -> known.tags() == 1 ? null : new Listing(known.instance(), known.tags() - 1));
+                    (id, known) -> known.tags() == 1
+                            ? null
+                            : new Listing(known.instance(), known.tags() - 1, known.sinceNanos()));
         }
     }
 
@@ -160,6 +167,12 @@ public final class ProviderWatches implements HostWatches.Subscriber {
         return Optional.ofNullable(listings.get(id))
                 .map(Listing::instance)
                 .or(() -> changes.moveOf(id).map(HostMove::instance));
+    }
+
+    /** Returns whether a host has come under a tag after this time, having been under none. Thread-safe. */
+    public boolean hasArrived(InstanceId id, long afterNanos) {
+        Listing listing = listings.get(id);
+        return listing != null && listing.sinceNanos() - afterNanos > 0;
     }
 
     /** Returns the hosts of each tag, including those that are moving. It is the same object until they change. */

@@ -227,7 +227,7 @@ public final class SimulatedInference implements ClientContext {
     /** Selects for values that are new. The result is empty if that fails. */
     public CompletableFuture<Optional<LiveQuery.Update>> selectOnce(SparqlSelector selector) {
         return new SelectionMemory(selections(), data())
-                .select(selector, Duration.ZERO, Urgency.AWAITED)
+                .select(selector, Duration.ZERO, Urgency.AWAITED, false)
                 .thenApply(hosts -> Optional.of(new LiveQuery.Update(markedAnswer(hosts), hosts.ranking(), Set.of())))
                 .exceptionally(error -> {
                     if (Failures.of(error) instanceof InvalidArgument invalid && Failures.isInvalidRequest(invalid)) {
