@@ -233,7 +233,7 @@ public final class SparqlSelector implements HostQuery {
      * @hidden
      */
     @Internal
-    public boolean lacksTime() {
+    public boolean needsCurrentTime() {
         return query.timeVariable()
                 .filter(variable -> !values.containsKey(variable))
                 .isPresent();

@@ -347,7 +347,7 @@ public final class FactGraph {
     }
 
     private Binding valuesOf(SparqlSelector selector) {
-        if (selector.lacksTime()) {
+        if (selector.needsCurrentTime()) {
             throw new IllegalArgumentException(selector + " has NOW(), and needs a time");
         }
         Views names = viewsFor(selector).views();

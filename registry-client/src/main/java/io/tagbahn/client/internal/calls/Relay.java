@@ -149,7 +149,7 @@ public final class Relay implements AutoCloseable {
     }
 
     private static Urgency urgencyOf(boolean isNew) {
-        return isNew ? Urgency.UNPROVEN : Urgency.AWAITED;
+        return isNew ? Urgency.LOW_PRIORITY : Urgency.AWAITED;
     }
 
     private List<ProviderRow> usableRows(SparqlSelector values, SemanticAnswer answer) {

@@ -69,7 +69,7 @@ final class ValueDestinations {
             if (roster.state() == Future.State.SUCCESS) {
                 return roster;
             }
-            if (firstUrgency == Urgency.UNPROVEN) {
+            if (firstUrgency == Urgency.LOW_PRIORITY) {
                 waitingNew.incrementAndGet();
                 var _ = roster.whenComplete((_, _) -> waitingNew.decrementAndGet());
             }

@@ -9,7 +9,7 @@ import io.tagbahn.client.internal.inference.copy.RecentValues;
 import io.tagbahn.client.internal.inference.copy.RegistryCopy;
 import io.tagbahn.client.internal.inference.copy.SelectedHosts;
 import io.tagbahn.client.internal.inference.copy.SelectionMemory;
-import io.tagbahn.client.internal.inference.copy.Selections;
+import io.tagbahn.client.internal.inference.copy.SelectionPipeline;
 import io.tagbahn.client.internal.inference.copy.SelectorWatch;
 import io.tagbahn.client.internal.inference.index.LookupQueue;
 import io.tagbahn.client.internal.inference.index.RegistryIndex;
@@ -79,7 +79,7 @@ public final class CopyRuntime implements CopyEngine {
 
     private final QueryReports reports;
     private final RecentValues recentValues;
-    private final Selections selections;
+    private final SelectionPipeline selections;
     private final SelectionMemory memory;
     private final Set<SelectorWatch> watches = ConcurrentHashMap.newKeySet();
     private final NamespaceTags tags;
@@ -110,7 +110,7 @@ public final class CopyRuntime implements CopyEngine {
                 this::refreshSelections,
                 this::logFailure);
         this.cache = runtime.newCache();
-        this.selections = new Selections(runtime, ontologies, data, cache, reports, recentValues);
+        this.selections = new SelectionPipeline(runtime, ontologies, data, cache, reports, recentValues);
         this.memory = new SelectionMemory(selections, data);
         this.direct = new RegistryIndex(reports.reader(), ontologies, tags, cache);
         this.ready = data.start();

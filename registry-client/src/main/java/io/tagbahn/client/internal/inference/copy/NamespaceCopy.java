@@ -59,7 +59,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     /** Present while the copy has selectors. */
     private volatile Optional<StatePublisher> states = Optional.empty();
 
-    private Optional<Long> graphRun = Optional.empty();
+    private Optional<Long> graphVersion = Optional.empty();
 
     /**
      * @param listener called with each query whose result may have changed
@@ -161,7 +161,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         Lag lag = run.lag();
         lag.add(state.lag());
         ProviderScan scan;
-        if (found.graphRun() == state.graph().run()) {
+        if (found.graphVersion() == state.graph().run()) {
             scan = new ProviderScan(run.selector(), found.providers(), tags, state.tags(), state::hostsOf, lag);
         } else {
             QueryResults.Listing former = Objects.requireNonNullElseGet(
@@ -196,9 +196,9 @@ final class NamespaceCopy implements NamespaceTags.Listener {
 
     private void stateChanged() {
         Optional<Long> run = state().map(state -> state.graph().run());
-        if (run.isPresent() && !run.equals(graphRun)) {
-            graphChanges.addAndGet(graphRun.isPresent() ? 1 : 0);
-            graphRun = run;
+        if (run.isPresent() && !run.equals(graphVersion)) {
+            graphChanges.addAndGet(graphVersion.isPresent() ? 1 : 0);
+            graphVersion = run;
         }
         statusListener.run();
     }

@@ -36,9 +36,9 @@ final class QueryResults {
     record Listing(ProviderTags tags, PersistentMap<String, Hosts> hosts) {}
 
     /** @param listing of the last state that was read with the graph. Idle values must not keep it in a full heap */
-    record Found(long graphRun, Providers providers, SoftReference<Listing> listing) {}
+    record Found(long graphVersion, Providers providers, SoftReference<Listing> listing) {}
 
-    private record Failure(long graphRun, InvalidArgument reason, long beganNanos, long endedNanos) {}
+    private record Failure(long graphVersion, InvalidArgument reason, long beganNanos, long endedNanos) {}
 
     private volatile @Nullable Found found;
     private volatile @Nullable Failure failure;
@@ -51,7 +51,7 @@ final class QueryResults {
         Found last = found;
         if (last == null) {
             return Optional.empty();
-        } else if (last.graphRun() != state.graph().run()) {
+        } else if (last.graphVersion() != state.graph().run()) {
             outdatedNanos = OptionalLong.of(outdatedNanos.orElse(state.graph().changedNanos()));
             if (!keepsFormer) {
                 found = null;
@@ -98,7 +98,7 @@ final class QueryResults {
             return Optional.empty();
         }
         long tookNanos = failed.endedNanos() - failed.beganNanos();
-        long pauseNanos = failed.graphRun() == state.graph().run()
+        long pauseNanos = failed.graphVersion() == state.graph().run()
                 ? Math.max(SAME_GRAPH_PAUSE * tookNanos, SAME_GRAPH_PAUSE_MIN.toNanos())
                 : NEW_GRAPH_PAUSE * tookNanos;
         return nowNanos - failed.endedNanos() < pauseNanos ? Optional.of(failed.reason()) : Optional.empty();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RememberedSelection {
     private final SparqlSelector selector;
-    private final Selections selections;
+    private final SelectionPipeline pipeline;
     private final Duration gracePeriod;
     private final SelectionHistory history;
     private final Consumer<RememberedSelection> listener;
@@ -34,12 +34,12 @@ final class RememberedSelection {
     /** @param listener called after each new selection */
     RememberedSelection(
             SparqlSelector selector,
-            Selections selections,
+            SelectionPipeline pipeline,
             Duration gracePeriod,
             SelectionHistory history,
             Consumer<RememberedSelection> listener) {
         this.selector = selector;
-        this.selections = selections;
+        this.pipeline = pipeline;
         this.gracePeriod = gracePeriod;
         this.history = history;
         this.listener = listener;
@@ -47,7 +47,7 @@ final class RememberedSelection {
 
     /** See {@link SelectionMemory#select}. */
     CompletableFuture<SelectedHosts> get(Urgency urgency, boolean isRetry) {
-        long nowNanos = selections.nowNanos();
+        long nowNanos = pipeline.nowNanos();
         history.usedNanos.lazySet(nowNanos);
         if (!wasAsked) {
             wasAsked = true;
@@ -84,9 +84,9 @@ final class RememberedSelection {
             }
             pending = next;
             history.mayStandIn = history.ended != null
-                    || last().filter(hosts -> hosts.isRecent(nowNanos)).isPresent();
+                    || last().filter(hosts -> hosts.mayServeMeanwhile(nowNanos)).isPresent();
         }
-        CompletableFuture<SelectedHosts> run = selections.select(selector, history, gracePeriod, urgency);
+        CompletableFuture<SelectedHosts> run = pipeline.select(selector, history, gracePeriod, urgency);
         var _ = run.whenComplete((hosts, error) -> finish(next, hosts, error));
         return next.isDone() ? next : Futures.cancelling(run, next);
     }
@@ -120,7 +120,7 @@ final class RememberedSelection {
             return last(); // the copy that will replace these hosts may still be starting
         }
         return last().filter(_ -> history.mayStandIn)
-                .flatMap(former -> selections.standIn(former, history, gracePeriod, failure));
+                .flatMap(former -> pipeline.standIn(former, history, gracePeriod, failure));
     }
 
     Optional<SelectedHosts> last() {

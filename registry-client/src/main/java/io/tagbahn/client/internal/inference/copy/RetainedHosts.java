@@ -7,7 +7,7 @@ import io.tagbahn.client.internal.cache.MissingHosts;
 import io.tagbahn.client.internal.inference.mirror.Matches;
 import io.tagbahn.client.internal.inference.mirror.NamespaceTags;
 import io.tagbahn.client.internal.inference.mirror.OwnerThread;
-import io.tagbahn.client.internal.inference.mirror.SelectorRuns;
+import io.tagbahn.client.internal.inference.mirror.SelectorEvaluator;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.model.Instance;
@@ -134,8 +134,10 @@ final class RetainedHosts {
         if (mayLackFacts && Matches.entriesOf(host).anyMatch(loss.tag()::equals)) {
             return false; // the tag may match again once other hosts have registered their facts about it
         }
-        Optional<Providers> providers =
-                tags.selectors().of(query).map(SelectorRuns.Result::current).orElse(Optional.of(Providers.NONE));
+        Optional<Providers> providers = tags.selectors()
+                .of(query)
+                .map(SelectorEvaluator.Result::current)
+                .orElse(Optional.of(Providers.NONE));
         return providers.isPresent()
                 && tags.index()
                         .filter(index -> Matches.matching(List.of(host), query, providers.get(), index.closure())

@@ -79,10 +79,10 @@ public final class SelectedHosts {
     }
 
     /** Returns whether no change, of the copy or of {@code NOW()}, has been unanswered for more than a moment. */
-    boolean isRecent(long nowNanos) {
+    boolean mayServeMeanwhile(long nowNanos) {
         long ageNanos = nowNanos - madeNanos;
         return Math.min(ageNanos, nowNanos - nextChange.getNow(nowNanos)) < Lag.PATIENCE.toNanos()
-                && !(selector.lacksTime()
+                && !(selector.needsCurrentTime()
                         && ageNanos >= TIMED_LIFETIME.plus(Lag.PATIENCE).toNanos());
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference.copy;
 
-import io.tagbahn.client.internal.inference.mirror.SelectorRuns;
+import io.tagbahn.client.internal.inference.mirror.SelectorEvaluator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** What the earlier runs for one set of values leave to the next. Thread-safe. */
 final class SelectionHistory {
     /** By namespace. */
-    final Map<SelectorRuns, QueryResults> results = new ConcurrentHashMap<>(2);
+    final Map<SelectorEvaluator, QueryResults> results = new ConcurrentHashMap<>(2);
 
     /** Completes when the copy need no longer follow the data of the values. Without it, their next use may come. */
     final @Nullable CompletableFuture<?> ended;

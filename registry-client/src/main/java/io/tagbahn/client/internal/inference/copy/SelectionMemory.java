@@ -38,7 +38,7 @@ public final class SelectionMemory {
 
     private record Key(SparqlSelector selector, Duration gracePeriod) {}
 
-    private final Selections selections;
+    private final SelectionPipeline pipeline;
     private final RegistryCopy data;
     private final CoalescingTask refreshTask;
     private final AtomicBoolean isTickScheduled = new AtomicBoolean();
@@ -52,8 +52,8 @@ public final class SelectionMemory {
     @GuardedBy("this")
     private final Deque<RememberedSelection> repeated = new ArrayDeque<>();
 
-    public SelectionMemory(Selections selections, RegistryCopy data) {
-        this.selections = selections;
+    public SelectionMemory(SelectionPipeline pipeline, RegistryCopy data) {
+        this.pipeline = pipeline;
         this.data = data;
         this.refreshTask = new CoalescingTask(data.thread(), data.client().timer(), this::refresh);
     }
@@ -74,7 +74,7 @@ public final class SelectionMemory {
 
     private synchronized RememberedSelection add(Key key) {
         RememberedSelection added = new RememberedSelection(
-                key.selector(), selections, key.gracePeriod(), new SelectionHistory(null), this::selected);
+                key.selector(), pipeline, key.gracePeriod(), new SelectionHistory(null), this::selected);
         RememberedSelection known = byKey.putIfAbsent(key, added);
         if (known != null) {
             return known;
@@ -111,7 +111,7 @@ public final class SelectionMemory {
     }
 
     private void refresh() {
-        long nowNanos = selections.nowNanos();
+        long nowNanos = pipeline.nowNanos();
         List<RememberedSelection> refreshed = lastUsedFirst().stream()
                 .filter(each -> each.isRepeated()
                         && nowNanos - each.usedNanos() < IDLE_AFTER.toNanos()

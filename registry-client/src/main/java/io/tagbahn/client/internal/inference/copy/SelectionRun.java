@@ -4,7 +4,7 @@ package io.tagbahn.client.internal.inference.copy;
 import io.tagbahn.client.internal.inference.mirror.Inferred;
 import io.tagbahn.client.internal.inference.mirror.Lag;
 import io.tagbahn.client.internal.inference.mirror.QueryQueue.Urgency;
-import io.tagbahn.client.internal.inference.mirror.SelectorRuns;
+import io.tagbahn.client.internal.inference.mirror.SelectorEvaluator;
 import io.tagbahn.client.internal.inference.selectors.ProviderState;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.concurrent.Futures;
@@ -34,7 +34,7 @@ final class SelectionRun {
     enum Effort {
         /** It takes those of an earlier graph. */
         FORMER_GRAPH,
-        NONE,
+        CACHED_ONLY,
         /** It selects from stored rows, which costs less than a change of threads. */
         STORED_ROWS,
         QUERY
@@ -50,7 +50,7 @@ final class SelectionRun {
     private final CompletableFuture<Inferred> result = new CompletableFuture<>();
 
     // These describe the last pass.
-    private Effort effort = Effort.NONE;
+    private Effort effort = Effort.CACHED_ONLY;
     private Lag lag = new Lag();
     private CompletableFuture<Long> nextChange;
     private long askedNanos;
@@ -58,7 +58,7 @@ final class SelectionRun {
     private boolean needsQuery;
     private boolean usesFormerProviders;
     private boolean hasLostHost;
-    private @Nullable Runnable request;
+    private @Nullable Runnable fetchTask;
 
     /** @param mayWait false if the run fails instead of fetching data */
     SelectionRun(
@@ -89,17 +89,17 @@ final class SelectionRun {
         askedNanos = nowNanos();
         needsQuery = false;
         usesFormerProviders = false;
-        request = null;
+        fetchTask = null;
         try {
             Optional<Inferred> found = data.select(this);
             if (!needsQuery) {
-                history.lacksDataSinceNanos = request == null
+                history.lacksDataSinceNanos = fetchTask == null
                         ? OptionalLong.empty()
                         : OptionalLong.of(history.lacksDataSinceNanos.orElse(askedNanos));
                 history.lacksDataSinceNanos.ifPresent(lag::lacksChange);
             }
-            if (request != null && mayWait) {
-                sendRequest(request, /* waits= */ found.isEmpty());
+            if (fetchTask != null && mayWait) {
+                fetch(fetchTask, /* waits= */ found.isEmpty());
             }
             if (found.isPresent()) {
                 result.complete(found.get());
@@ -128,7 +128,7 @@ final class SelectionRun {
         });
     }
 
-    private void sendRequest(Runnable task, boolean waits) {
+    private void fetch(Runnable task, boolean waits) {
         CompletableFuture<Long> change = nextChange;
         if (waits && data.isClosed()) {
             throw new Unreachable("the semantic copy or its client is closed");
@@ -143,7 +143,7 @@ final class SelectionRun {
         if (waits) {
             CompletableFuture<Long> wakeUp = change.copy();
             client.polling().after(RECHECK, () -> wakeUp.complete(0L));
-            var _ = wakeUp.thenRun(() -> pass(Effort.NONE));
+            var _ = wakeUp.thenRun(() -> pass(Effort.CACHED_ONLY));
         }
     }
 
@@ -153,10 +153,10 @@ final class SelectionRun {
     }
 
     /** Returns the providers of a namespace, or empty if that needs more than the effort of this pass. */
-    Optional<QueryResults.Found> providersIn(SelectorRuns runs, ProviderState state) {
+    Optional<QueryResults.Found> providersIn(SelectorEvaluator runs, ProviderState state) {
         QueryResults results = history.results.computeIfAbsent(runs, _ -> new QueryResults());
         Optional<QueryResults.Found> known = results.in(state, /* keepsFormer= */ history.mayStandIn);
-        if (known.isPresent() && !selector.lacksTime()) {
+        if (known.isPresent() && !selector.needsCurrentTime()) {
             return known;
         }
         Optional<InvalidArgument> failure = results.pausedBy(state, askedNanos);
@@ -178,9 +178,9 @@ final class SelectionRun {
         return results.former(lag);
     }
 
-    private Optional<Providers> query(SelectorRuns runs, FactGraph graph) {
+    private Optional<Providers> query(SelectorEvaluator runs, FactGraph graph) {
         Optional<Providers> providers = switch (effort) {
-            case FORMER_GRAPH, NONE -> Optional.empty();
+            case FORMER_GRAPH, CACHED_ONLY -> Optional.empty();
             case STORED_ROWS -> runs.filterStoredRows(selector, graph);
             case QUERY -> Optional.of(runs.select(selector, graph, queuedNanos));
         };
@@ -199,8 +199,8 @@ final class SelectionRun {
      * @param task fetches it. It runs on the copy's thread, and throws if waiting would not help
      */
     void lacks(Runnable task) {
-        Runnable earlier = request;
-        request = earlier == null
+        Runnable earlier = fetchTask;
+        fetchTask = earlier == null
                 ? task
                 : () -> {
                     earlier.run();
@@ -220,7 +220,7 @@ final class SelectionRun {
 
     /** Returns whether the last pass may have another result soon, even if the state does not change. */
     boolean isProvisional() {
-        return request != null || usesFormerProviders || selector.lacksTime();
+        return fetchTask != null || usesFormerProviders || selector.needsCurrentTime();
     }
 
     SparqlSelector selector() {

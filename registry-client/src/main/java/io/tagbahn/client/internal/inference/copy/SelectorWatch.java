@@ -33,7 +33,7 @@ public final class SelectorWatch {
     private final LiveQuery.Follower follower;
     private final RegistryCopy data;
     private final ClientContext client;
-    private final Selections selections;
+    private final SelectionPipeline pipeline;
     private final RememberedSelection selection;
     private final CoalescingTask refreshTask;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -46,15 +46,15 @@ public final class SelectorWatch {
     private volatile Optional<SelectedHosts> last = Optional.empty();
 
     public SelectorWatch(
-            SparqlSelector selector, LiveQuery.Follower follower, RegistryCopy data, Selections selections) {
+            SparqlSelector selector, LiveQuery.Follower follower, RegistryCopy data, SelectionPipeline pipeline) {
         this.selector = selector;
         this.follower = follower;
         this.data = data;
         this.client = data.client();
-        this.selections = selections;
+        this.pipeline = pipeline;
         this.refreshTask = new CoalescingTask(data.thread(), client.timer(), this::refresh);
         this.selection = new RememberedSelection(
-                selector, selections, follower.gracePeriod(), new SelectionHistory(ended), _ -> refreshSoon());
+                selector, pipeline, follower.gracePeriod(), new SelectionHistory(ended), _ -> refreshSoon());
         data.retainFor(follower.gracePeriod());
     }
 
@@ -117,7 +117,7 @@ public final class SelectorWatch {
 
     private void fail(RegistryException failure) {
         last = Optional.empty();
-        selections.failed(selector, failure);
+        pipeline.failed(selector, failure);
         deliver(Optional.empty(), Optional.of(failure));
     }
 

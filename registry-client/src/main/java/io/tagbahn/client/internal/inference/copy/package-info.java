@@ -6,7 +6,7 @@
  *
  * <ul>
  *   <li>For a selector, start with {@code SelectionMemory}, which has a {@code RememberedSelection} for each set of
- *       values. If that is not current, {@code Selections} starts a {@code SelectionRun}, and the result is
+ *       values. If that is not current, {@code SelectionPipeline} starts a {@code SelectionRun}, and the result is
  *       {@code SelectedHosts}. A {@code SelectorWatch} repeats this after each change.
  *   <li>For a query by concept, each namespace has a {@code FollowedConcept}. {@code ConceptHosts} ranks its hosts, and
  *       {@code LiveQuery} publishes the result to lookups and callers.

@@ -13,7 +13,7 @@ import io.tagbahn.client.internal.inference.mirror.Lag;
 import io.tagbahn.client.internal.inference.mirror.Matches;
 import io.tagbahn.client.internal.inference.mirror.NamespaceTags;
 import io.tagbahn.client.internal.inference.mirror.QueryQueue.Urgency;
-import io.tagbahn.client.internal.inference.mirror.SelectorRuns;
+import io.tagbahn.client.internal.inference.mirror.SelectorEvaluator;
 import io.tagbahn.client.internal.inference.mirror.TagHosts;
 import io.tagbahn.client.internal.transport.QueryDeadline;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
@@ -360,7 +360,7 @@ final class NamespaceIndex {
                 return CompletableFuture.completedFuture(null);
             }
             long askedNanos = tags.client().nanos().getAsLong();
-            SelectorRuns runs = tags.selectors();
+            SelectorEvaluator runs = tags.selectors();
             return runs.queue()
                     .submit(
                             selector.text(),

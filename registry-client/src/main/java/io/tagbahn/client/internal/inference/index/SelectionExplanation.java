@@ -7,7 +7,7 @@ import io.tagbahn.client.internal.inference.mirror.Matches;
 import io.tagbahn.client.internal.inference.mirror.NamespaceTags;
 import io.tagbahn.client.internal.inference.mirror.QueryQueue.Urgency;
 import io.tagbahn.client.internal.inference.mirror.ReasonerRuns;
-import io.tagbahn.client.internal.inference.mirror.SelectorRuns;
+import io.tagbahn.client.internal.inference.mirror.SelectorEvaluator;
 import io.tagbahn.client.internal.inference.mirror.TagHosts;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.QueryDeadline;
@@ -91,7 +91,7 @@ final class SelectionExplanation {
             return CompletableFuture.completedFuture(null);
         }
         ClientContext client = tags.client();
-        SelectorRuns runs = tags.selectors();
+        SelectorEvaluator runs = tags.selectors();
         FactHosts facts = FactHosts.of(
                 selector,
                 graph,

@@ -3,7 +3,7 @@ package io.tagbahn.client.internal.inference.index;
 
 import io.tagbahn.client.internal.inference.mirror.Inferred;
 import io.tagbahn.client.internal.inference.mirror.Matches;
-import io.tagbahn.client.internal.inference.mirror.SelectorRuns;
+import io.tagbahn.client.internal.inference.mirror.SelectorEvaluator;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.OntologyBudget;
 import io.tagbahn.concurrent.Threads;
@@ -122,7 +122,7 @@ public final class SnapshotSelection {
                     try {
                         return query.apply(budget);
                     } catch (RuntimeException | StackOverflowError e) {
-                        throw SelectorRuns.asInvalidQuery(selector, e);
+                        throw SelectorEvaluator.asInvalidQuery(selector, e);
                     }
                 },
                 task -> Threads.daemon("tagbahn-client-sparql", FactGraph.STACK_BYTES, task)

@@ -59,7 +59,7 @@ public final class NamespaceTags implements CatalogMirror.Listener {
     private final AnsweredQueries answered;
     private final CatalogMirror entries;
     private final ReasonerRuns runs;
-    private final SelectorRuns selectors;
+    private final SelectorEvaluator selectors;
     private final CoalescingTask notifyTask;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
 
@@ -98,7 +98,7 @@ public final class NamespaceTags implements CatalogMirror.Listener {
         this.entries = new CatalogMirror(
                 this.client.unrecorded().polling(), client.config().inference(), this);
         this.runs = new ReasonerRuns(client, thread, pace, this);
-        this.selectors = new SelectorRuns(client, thread, runs, answered);
+        this.selectors = new SelectorEvaluator(client, thread, runs, answered);
         this.notifyTask = new CoalescingTask(thread, client.timer(), () -> listener.ifPresent(Listener::statusChanged));
         this.index = TagIndex.empty(TermClosure.empty()).withNames(entries::contains);
         this.indexOfGraph = index;
@@ -128,7 +128,7 @@ public final class NamespaceTags implements CatalogMirror.Listener {
         return runs;
     }
 
-    public SelectorRuns selectors() {
+    public SelectorEvaluator selectors() {
         return selectors;
     }
 

@@ -40,7 +40,7 @@ public final class QueryQueue {
         /** Leaves half of the threads free. */
         REFRESH(RUNNING_MAX / 2, RUNNING_PER_TEXT_MAX / 2),
         /** A call waits, but its values may be part of a flood, which must also leave half of the cores free. */
-        UNPROVEN(
+        LOW_PRIORITY(
                 RUNNING_MAX / 2,
                 Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, RUNNING_PER_TEXT_MAX / 2));
 

@@ -8,8 +8,8 @@
  *       supplies the ontologies; {@code OntologyMirror} is the one that follows the registry's.
  *   <li>{@code NamespaceTags} indexes the entries under the ontologies. If a reasoner reads the tags,
  *       {@code ReasonerRuns} runs it in the background, and the index moves to its conclusions when the run ends.
- *       {@code FactDemand} decides which facts a run reads, and {@code SelectorRuns} runs queries on the graph that it
- *       keeps.
+ *       {@code FactDemand} decides which facts a run reads, and {@code SelectorEvaluator} runs queries on the graph
+ *       that it keeps.
  *   <li>{@code TagHosts} fetches the hosts of some tags once, and {@code HostWatches} follows them.
  * </ol>
  *

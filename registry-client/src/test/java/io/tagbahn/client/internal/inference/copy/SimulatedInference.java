@@ -86,7 +86,7 @@ public final class SimulatedInference implements ClientContext {
     private final OntologySource ontologies;
     private final List<LiveQuery> queries = new ArrayList<>();
     private final List<SelectorWatch> watches = new ArrayList<>();
-    private @Nullable Selections selections;
+    private @Nullable SelectionPipeline selections;
     private long cpuNanos;
     private Duration cpuOfTask = Duration.ZERO;
     private @Nullable RegistryCopy data;
@@ -159,11 +159,11 @@ public final class SimulatedInference implements ClientContext {
         return data;
     }
 
-    private Selections selections() {
+    private SelectionPipeline selections() {
         if (selections == null) {
             QueryReports reports = new QueryReports(this, ontologies);
             RecentValues recent = new RecentValues(this, reports, reviewed -> new CompletableFuture<>());
-            selections = new Selections(this, ontologies, data(), newCache(), reports, recent);
+            selections = new SelectionPipeline(this, ontologies, data(), newCache(), reports, recent);
         }
         return selections;
     }

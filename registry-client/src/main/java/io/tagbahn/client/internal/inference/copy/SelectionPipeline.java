@@ -34,7 +34,7 @@ import java.util.function.BooleanSupplier;
  * The one path from a selector with its values to its hosts. It selects from the copy's state, and falls back on the
  * hosts that have vanished, or on the cache file. It also reports and saves each selection. Thread-safe.
  */
-public final class Selections {
+public final class SelectionPipeline {
     private final ClientContext client;
     private final OntologySource ontologies;
     private final RegistryCopy data;
@@ -43,7 +43,7 @@ public final class Selections {
     private final RecentValues recent;
 
     /** @param outages tracks the outages and grace periods of the whole copy */
-    public Selections(
+    public SelectionPipeline(
             ClientContext client,
             OntologySource ontologies,
             RegistryCopy data,
@@ -62,7 +62,7 @@ public final class Selections {
             SparqlSelector selector, SelectionHistory history, Duration gracePeriod, Urgency urgency) {
         SelectionRun run = new SelectionRun(selector, history, data, urgency, /* mayWait= */ true);
         CompletableFuture<Inferred> fromState =
-                run.start(urgency == Urgency.REFRESH ? Effort.NONE : Effort.STORED_ROWS);
+                run.start(urgency == Urgency.REFRESH ? Effort.CACHED_ONLY : Effort.STORED_ROWS);
         AtomicBoolean isWanted = new AtomicBoolean(true);
         CompletableFuture<SelectedHosts> hosts = fromState
                 .thenCompose(found -> {
@@ -185,7 +185,8 @@ public final class Selections {
             return amongVanished(former, run, gracePeriod);
         }
         // A host that has left stays for a moment, because the query may be about to find its successor.
-        return Optional.of(failure.isEmpty() && run.hasLostHost() && former.isRecent(nowNanos()) ? former : hosts);
+        return Optional.of(
+                failure.isEmpty() && run.hasLostHost() && former.mayServeMeanwhile(nowNanos()) ? former : hosts);
     }
 
     /** Returns those hosts of a former selection that have vanished, until all that have vanished are ranked. */
@@ -228,7 +229,7 @@ public final class Selections {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         SelectionRun run =
                 new SelectionRun(selector, new SelectionHistory(ended), data, Urgency.REFRESH, /* mayWait= */ true);
-        return run.start(Effort.NONE).handle((found, error) -> {
+        return run.start(Effort.CACHED_ONLY).handle((found, error) -> {
             ended.complete(null);
             if (error != null) {
                 return QueryReports.Selected.after(error).orElseThrow(() -> Failures.of(error));

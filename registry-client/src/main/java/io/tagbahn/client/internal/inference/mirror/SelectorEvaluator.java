@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
  * Runs the queries of selectors over the graph of one namespace, and keeps each result until the graph changes.
  * Confined to the thread of its {@link NamespaceTags}, except where noted.
  */
-public final class SelectorRuns {
+public final class SelectorEvaluator {
 
-    private static final Logger log = LoggerFactory.getLogger(SelectorRuns.class);
+    private static final Logger log = LoggerFactory.getLogger(SelectorEvaluator.class);
 
     /** Limits on the results that an index caches. */
     static final int RESULTS_MAX = 1_000;
@@ -60,7 +60,7 @@ public final class SelectorRuns {
     /** The number of values in the largest result so far, by which the memory of all is estimated. */
     private int largestResult = 1;
 
-    SelectorRuns(ClientContext client, OwnerThread thread, ReasonerRuns reasoner, AnsweredQueries answered) {
+    SelectorEvaluator(ClientContext client, OwnerThread thread, ReasonerRuns reasoner, AnsweredQueries answered) {
         this.answered = answered;
         this.client = client;
         this.thread = thread;
@@ -247,7 +247,7 @@ public final class SelectorRuns {
 
         /** Runs a query that has {@code NOW()} on the same graph again. */
         private void repeatAtPresentTime() {
-            if (selector.lacksTime() && pending == null && failure.isEmpty()) {
+            if (selector.needsCurrentTime() && pending == null && failure.isEmpty()) {
                 graph().filter(graph -> graph.run() == graphRun).ifPresent(this::start);
             }
         }
