@@ -171,7 +171,7 @@ final class GuardedCall<T> {
         refuse(CallRejected.Reason.BULKHEAD, "too many calls to " + destination.target() + ' ' + state);
     }
 
-    // ------------------------------------------------------------ host selection
+    // ------------------------------------------------------------ choice of a host
 
     private void awaitHosts() {
         if (result.isDone()) {

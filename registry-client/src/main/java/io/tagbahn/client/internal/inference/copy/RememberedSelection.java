@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The last selection of one set of values. Once it is no longer current, one run makes the next for all who need it.
- * If that run has followed the change at once, the former providers stand in until it ends. Otherwise they may be of
- * any age, so everybody waits. Thread-safe.
+ * If that run starts within half a second of the change, calls go to the former providers until it ends. Otherwise
+ * those may be long outdated, so calls wait. Thread-safe.
  */
 final class RememberedSelection {
     private final SparqlSelector selector;

@@ -31,7 +31,7 @@ public final class SelectedHosts {
         this.answer = answer;
         this.ranking = ranking;
         this.selector = run.selector();
-        this.lag.add(run.lag()); // only the marks, because the rest has all providers of the query
+        this.lag.add(run.lag()); // a copy, because the run's lag also refers to all providers of the query
         this.nextChange = run.nextChange();
         this.askedNanos = run.askedNanos();
         this.madeNanos = run.nowNanos();
@@ -43,7 +43,7 @@ public final class SelectedHosts {
         return selector;
     }
 
-    /** Returns the answer, without the marks of its {@link #lag}. */
+    /** Returns the answer, which its {@link #lag} has not yet marked as stale. */
     public SemanticAnswer answer() {
         return answer;
     }

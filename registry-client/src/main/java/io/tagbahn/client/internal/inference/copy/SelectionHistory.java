@@ -16,7 +16,7 @@ final class SelectionHistory {
     /** By namespace. */
     final Map<SelectorEvaluator, QueryResults> results = new ConcurrentHashMap<>(2);
 
-    /** Completes when the copy need no longer follow the data of the values. Without it, their next use may come. */
+    /** Completes when the copy need no longer follow the data of the values. Null if they may be used again. */
     final @Nullable CompletableFuture<?> ended;
 
     final AtomicLong usedNanos = new AtomicLong();

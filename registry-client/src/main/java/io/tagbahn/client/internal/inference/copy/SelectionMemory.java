@@ -17,9 +17,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * Remembers the selections of a copy's calls and lookups until the state that they came from changes. Values that
- * come again stay longer, so that a flood of new ones does not displace them. They are also selected again right
- * after a change, because their calls would otherwise all wait for their queries at once. Thread-safe.
+ * Remembers the selections of a copy's calls and lookups until the state that they came from changes, or until they
+ * expire. Values that come again stay longer, so that a flood of new ones does not displace them. They are also
+ * selected again right after a change, because their calls would otherwise all wait for their queries at once.
+ * Thread-safe.
  */
 public final class SelectionMemory {
     private static final int NEWEST_MAX = 100;
@@ -59,8 +60,8 @@ public final class SelectionMemory {
     }
 
     /**
-     * Returns the current selection. It completes at once unless a query has to run or the copy lacks data, and
-     * otherwise on a thread that must not block. Cancelling it skips a query that nobody else needs.
+     * Returns the current selection, or the former providers while a query replaces them. With neither, it completes
+     * later, on a thread that must not block. Cancelling it skips a query that nobody else needs.
      *
      * @param gracePeriod how long hosts that have vanished are selected if no others qualify
      * @param isRetry whether the same call has asked before, which is no repetition of the values

@@ -89,7 +89,7 @@ public final class SelectionPipeline {
                     new QueryReports.Selected(found.examined().matches(), run.lag());
             OptionalLong usedNanos = OptionalLong.of(history.usedNanos.get());
             if (usedNanos.equals(history.reportedNanos)) {
-                reports.answered(selector, () -> Optional.of(selected)); // a refresh is no use
+                reports.answered(selector, () -> Optional.of(selected)); // a refresh does not count as a use
             } else {
                 history.reportedNanos = usedNanos;
                 reports.selected(selector, selected, run.hasAnswered());

@@ -34,6 +34,7 @@ final class SelectionRun {
     enum Effort {
         /** It takes those of an earlier graph. */
         FORMER_GRAPH,
+        /** It finds none. */
         CACHED_ONLY,
         /** It selects from stored rows, which costs less than a change of threads. */
         STORED_ROWS,

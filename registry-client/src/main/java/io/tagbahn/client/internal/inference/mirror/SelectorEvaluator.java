@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the queries of selectors over the graph of one namespace, and keeps each result until the graph changes.
- * Confined to the thread of its {@link NamespaceTags}, except where noted.
+ * Runs the queries of selectors over the graph of one namespace. It keeps the results of an index until the graph
+ * changes; a copy keeps its own. Confined to the thread of its {@link NamespaceTags}, except where noted.
  */
 public final class SelectorEvaluator {
 

@@ -9,6 +9,7 @@ import io.tagbahn.client.TestShop;
 import io.tagbahn.client.VirtualTimeClient;
 import io.tagbahn.client.calls.Caller;
 import io.tagbahn.client.calls.Idempotency;
+import io.tagbahn.client.calls.NotSent;
 import io.tagbahn.client.internal.calls.VirtualTimeCallers;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.model.Unreachable;
@@ -98,6 +99,26 @@ class RepeatedValueCallsTest {
                 .map(call -> call.handle((port, error) -> error == null ? "port " + port : error.toString())
                         .getNow("open"))
                 .collect(Collectors.groupingBy(outcome -> outcome, Collectors.counting()));
+    }
+
+    @Test
+    void hostThatRestartsBetweenTwoCallsLosesItsOpenBreaker() {
+        SparqlSelector values = repeated(CHEAPEST, 1);
+        hosts = port -> CompletableFuture.failedFuture(new NotSent("refused"));
+        for (int i = 0; i < 10; i++) {
+            var _ = call(values, SECOND, MOMENT.multipliedBy(10));
+        }
+        timer.run(SECOND);
+        node.withdrawn.add(1);
+        node.remove(1);
+        timer.run(SECOND);
+
+        hosts = CompletableFuture::completedFuture;
+        node.withdrawn.remove(1);
+        node.register(1, TestShop.offer("acme", 1));
+        timer.run(SECOND.dividedBy(2));
+
+        assertThat(call(values, SECOND, MOMENT)).isCompletedWithValue(1);
     }
 
     @Test
