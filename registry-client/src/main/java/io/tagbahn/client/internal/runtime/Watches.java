@@ -91,7 +91,6 @@ public final class Watches {
      * Watches a query that a copy answers. The results of a selector include the hosts that the listener should retain.
      *
      * @param gracePeriod how long the listener retains hosts that have vanished or were lost
-     * @param isInUse whether the record of callers should count the query as asked
      * @param beforeResult gets the ranking of each result, and the former hosts that are withdrawn or no longer match
      */
     public Subscription watch(

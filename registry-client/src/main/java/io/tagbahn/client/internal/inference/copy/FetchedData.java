@@ -3,10 +3,9 @@ package io.tagbahn.client.internal.inference.copy;
 
 import io.tagbahn.client.internal.inference.selectors.StatePublisher;
 import io.tagbahn.semantics.SparqlSelector;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -32,7 +31,7 @@ final class FetchedData {
     private final Runnable onRelease;
 
     /** By the end of the run or watch that needs them. */
-    private final Map<CompletableFuture<?>, Demand> needed = new HashMap<>();
+    private final IdentityHashMap<CompletableFuture<?>, Demand> needed = new IdentityHashMap<>();
 
     /** Oldest first. */
     private final SequencedMap<SparqlSelector, Demand> kept = new LinkedHashMap<>();

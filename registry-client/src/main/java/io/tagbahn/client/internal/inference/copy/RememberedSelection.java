@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * If that run starts within half a second of the change, calls go to the former providers until it ends. Otherwise
  * those may be long outdated, so calls wait. Thread-safe.
  */
+@SuppressWarnings("ReferenceEquality") // each run has a future of its own
 final class RememberedSelection {
     private final SparqlSelector selector;
     private final SelectionPipeline pipeline;
@@ -72,8 +73,10 @@ final class RememberedSelection {
 
     /** Selects again ahead of the next use, if the copy has changed or the time matters. */
     void refresh(long nowNanos, boolean followsTime) {
-        last().filter(hosts -> hosts.isOutdated() || (followsTime && hosts.isTimed() && !hosts.isCurrent(nowNanos)))
-                .ifPresent(_ -> nextSelection(Urgency.REFRESH, nowNanos));
+        SelectedHosts hosts = last().orElse(null);
+        if (hosts != null && (hosts.isOutdated() || (followsTime && hosts.isTimed() && !hosts.isCurrent(nowNanos)))) {
+            var _ = nextSelection(Urgency.REFRESH, nowNanos);
+        }
     }
 
     private CompletableFuture<SelectedHosts> nextSelection(Urgency urgency, long nowNanos) {
@@ -94,7 +97,7 @@ final class RememberedSelection {
     /** Values that have come only once need no query after their call has ended, unless it has started. */
     private void skipIfUnwanted(CompletableFuture<SelectedHosts> next) {
         synchronized (this) {
-            if (!next.equals(pending) || history.isRepeated || history.isQuerying) {
+            if (next != pending || history.isRepeated || history.isQuerying) {
                 return;
             }
             pending = null;
@@ -109,7 +112,7 @@ final class RememberedSelection {
                 : standIn(Optional.ofNullable(error).map(Futures::cause));
         synchronized (this) {
             last = result.map(CompletableFuture::completedFuture).orElse(last);
-            pending = next.equals(pending) ? null : pending;
+            pending = next == pending ? null : pending;
         }
         result.ifPresentOrElse(next::complete, () -> next.completeExceptionally(error));
         result.ifPresent(_ -> listener.accept(this));
