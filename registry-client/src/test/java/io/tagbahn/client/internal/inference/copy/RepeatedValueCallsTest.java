@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -27,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A caller whose values come again, in virtual time. */
 @Tag("extended")
@@ -99,6 +103,44 @@ class RepeatedValueCallsTest {
                 .map(call -> call.handle((port, error) -> error == null ? "port " + port : error.toString())
                         .getNow("open"))
                 .collect(Collectors.groupingBy(outcome -> outcome, Collectors.counting()));
+    }
+
+    /** Draws the time of a query, the pauses between calls, and changes of fees. Giro always qualifies. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void valueInUseNeverWaitsAndNoCallFollowsAnOldFee(long seed) {
+        Random random = new Random(new SplittableRandom(seed).nextLong());
+        boolean isTimed = random.nextBoolean();
+        SparqlSelector values = repeated(isTimed ? TIMED : CHEAPEST, 9);
+        queryTime = Duration.ofMillis(random.nextInt(600));
+        Duration settling = SECOND.plus(queryTime.multipliedBy(3));
+        Duration inUseFor = isTimed ? Duration.ofSeconds(10) : Duration.ofMinutes(4);
+        Duration sinceChange = settling;
+        Duration sinceCall = Duration.ZERO;
+        int cheapest = 1;
+        for (int step = 0; step < 60; step++) {
+            if (random.nextInt(3) == 0) {
+                cheapest = 1 + random.nextInt(2);
+                node.register(1, TestShop.offer("acme", cheapest == 1 ? 1 : 10 + step));
+                sinceChange = Duration.ZERO;
+            }
+            Duration pause = step % 30 == 20
+                    ? Duration.ofMinutes(6)
+                    : Duration.ofMillis(random.nextInt(step % 3 == 0 ? 100 : 3_000));
+            timer.run(pause);
+            sinceChange = sinceChange.plus(pause);
+            sinceCall = sinceCall.plus(pause);
+
+            CompletableFuture<Integer> call = call(values, Duration.ofSeconds(5), MOMENT);
+            assertThat(call.isDone() || sinceCall.compareTo(inUseFor) > 0)
+                    .as("step %d is answered at once", step)
+                    .isTrue();
+            timer.runUntil(Duration.ofSeconds(5), call::isDone);
+            assertThat(call.join())
+                    .as("step %d", step)
+                    .isIn(sinceChange.compareTo(settling) > 0 ? List.of(cheapest) : List.of(1, 2));
+            sinceCall = Duration.ZERO;
+        }
     }
 
     @Test
