@@ -24,6 +24,7 @@ public final class SelectedHosts {
     private final long askedNanos;
     private final long madeNanos;
     private final boolean isTimed;
+    private final boolean isStandIn;
     private final boolean hadHosts;
 
     /** @param isTimed whether time alone may change the selection, as with {@code NOW()} or during a grace period */
@@ -33,7 +34,9 @@ public final class SelectedHosts {
         this.selector = run.selector();
         this.lag.add(run.lag()); // a copy, because the run's lag also refers to all providers of the query
         this.nextChange = run.nextChange();
-        this.askedNanos = run.askedNanos();
+        // A stand-in has only the providers that were known when the former selection was made.
+        this.isStandIn = run.standsInFor().isPresent();
+        this.askedNanos = run.standsInFor().map(former -> former.askedNanos).orElse(run.askedNanos());
         this.madeNanos = run.nowNanos();
         this.isTimed = isTimed;
         this.hadHosts = run.hadHosts();
@@ -88,6 +91,6 @@ public final class SelectedHosts {
 
     /** Returns whether a later selection may have a change of which the client had heard by this time. */
     public boolean isCatchingUp(long nanos) {
-        return lag.isCatchingUp(nanos) || (askedNanos - nanos < 0 && isOutdated());
+        return lag.isCatchingUp(nanos) || (askedNanos - nanos <= 0 && (isStandIn || isOutdated()));
     }
 }

@@ -177,7 +177,9 @@ public final class SelectionPipeline {
         Inferred found = run.start(Effort.FORMER_GRAPH).exceptionally(_ -> null).join();
         if (found == null) {
             return Optional.empty();
-        } else if (failure.orElse(null) instanceof InvalidArgument invalid) {
+        } else if (failure.isEmpty()) {
+            run.standInFor(former);
+        } else if (failure.get() instanceof InvalidArgument invalid) {
             run.lag().reasoningFailed(invalid);
         }
         SelectedHosts hosts = hostsOf(run, found, /* isTimed= */ true);

@@ -50,6 +50,8 @@ final class SelectionRun {
     private final @Nullable List<String> chosenBefore;
     private final CompletableFuture<Inferred> result = new CompletableFuture<>();
 
+    private Optional<SelectedHosts> standsInFor = Optional.empty();
+
     // These describe the last pass.
     private Effort effort = Effort.CACHED_ONLY;
     private Lag lag = new Lag();
@@ -213,6 +215,15 @@ final class SelectionRun {
     void lostHost() {
         hasLostHost = true;
         lag.isStaleSince(askedNanos);
+    }
+
+    /** Notes that the result serves in place of a selection until a query that is running has ended. */
+    void standInFor(SelectedHosts former) {
+        standsInFor = Optional.of(former);
+    }
+
+    Optional<SelectedHosts> standsInFor() {
+        return standsInFor;
     }
 
     boolean hasLostHost() {
