@@ -164,8 +164,9 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         if (found.graphVersion() == state.graph().run()) {
             scan = new ProviderScan(run.selector(), found.providers(), tags, state.tags(), state::hostsOf, lag);
         } else {
-            QueryResults.Listing former = Objects.requireNonNullElseGet(
-                    found.listing().get(), () -> new QueryResults.Listing(state.tags(), state.hosts()));
+            QueryResults.Listing former =
+                    Objects.requireNonNullElseGet(found.listing().get(), () -> new QueryResults.Listing(state));
+            former.lag().sinceNanos().ifPresent(lag::lacksChange);
             lag.lacksChange(state.graph().changedNanos());
             Function<String, Hosts> hostsOf = tag -> state.carryOver(tag, former.hosts(), this::find, run::lostHost);
             scan = new ProviderScan(run.selector(), found.providers(), tags, former.tags(), hostsOf, lag);

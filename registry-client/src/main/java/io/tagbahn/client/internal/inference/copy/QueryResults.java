@@ -33,7 +33,11 @@ final class QueryResults {
     private static final Duration SAME_GRAPH_PAUSE_MIN = Duration.ofSeconds(1);
 
     /** A state without its graph. */
-    record Listing(ProviderTags tags, PersistentMap<String, Hosts> hosts) {}
+    record Listing(ProviderTags tags, PersistentMap<String, Hosts> hosts, Lag lag) {
+        Listing(ProviderState state) {
+            this(state.tags(), state.hosts(), state.lag());
+        }
+    }
 
     /** @param listing of the last state that was read with the graph. Idle values must not keep it in a full heap */
     record Found(long graphVersion, Providers providers, SoftReference<Listing> listing) {}
@@ -78,8 +82,7 @@ final class QueryResults {
     }
 
     private Found listed(ProviderState state, Providers providers) {
-        Found latest = new Found(
-                state.graph().run(), providers, new SoftReference<>(new Listing(state.tags(), state.hosts())));
+        Found latest = new Found(state.graph().run(), providers, new SoftReference<>(new Listing(state)));
         found = latest;
         return latest;
     }
