@@ -20,10 +20,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a {@link SparqlSelector}'s query before its limit. {@code TagIndex.select} turns it into tags.
  *
- * @param iris the values of {@code ?provider}, in the query's order; one is repeated only for another group of its hosts
+ * @param iris the values of {@code ?provider}, in the query's order; one is repeated only for another group of its
+ *     hosts
  * @param ranks the rank of each of them, which is equal for providers that tie
  * @param columns the other selected variables in the row that has placed each of them
- * @param unknownTerms a warning for each IRI of the query that the graph lacks, which does not apply if the IRI is a tag
+ * @param unknownTerms a warning for each IRI of the query that the graph lacks, which does not apply if the IRI is a
+ *     tag
  * @param groups by position, for the providers of which only some hosts are selected there
  */
 public record Providers(
@@ -36,7 +38,10 @@ public record Providers(
 
     public static final Providers NONE = new Providers(List.of(), List.of(), List.of(), Map.of(), List.of(), Map.of());
 
-    /** Returns a function that builds the row at a position, without the selector's own values. It does not refer to the other rows. */
+    /**
+     * Returns a function that builds the row at a position, without the selector's own values. It does not refer to the
+     * other rows.
+     */
     public Supplier<Map<String, Term>> rowAt(int position, SparqlSelector selector) {
         return new FoundRow(iris.get(position), columns.get(position), selector);
     }
