@@ -15,6 +15,7 @@ import io.tagbahn.thrift.InstanceSelection;
 import io.tagbahn.thrift.ListInstancesQuery;
 import io.tagbahn.thrift.ListServicesQuery;
 import io.tagbahn.thrift.PageQuery;
+import io.tagbahn.thrift.SelectQuery;
 import io.tagbahn.thrift.SemanticQuery;
 import io.tagbahn.thrift.ServiceNamesQuery;
 import io.tagbahn.thrift.TagDiscoveryQuery;
@@ -118,6 +119,16 @@ final class AccessReads {
             http("watch?all=%s", Limits.CHECK_TERM),
             http("sd?concept=%s", Limits.CHECK_TERM),
             sparql("?tag tb:satisfies \"" + AccessShop.NS + "%s\" . ?instance tb:tag|tb:service ?tag"),
+            new Read(
+                    "Thrift select",
+                    Limits.DENY,
+                    (client, name) -> client.thrift(
+                            "select",
+                            context -> new Discovery.select_args(new SelectQuery(
+                                            "SELECT ?provider { ?provider <http://www.w3.org/2000/01/rdf-schema#subClassOf>* <"
+                                                    + AccessShop.NS + name + "> }")
+                                    .setContext(context)),
+                            Discovery.select_result::new)),
             dns("%s.concept.tagbahn"),
             dns("%s.service.consul"),
             consul("health/service/%s"),
