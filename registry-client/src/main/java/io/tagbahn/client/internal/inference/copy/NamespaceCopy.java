@@ -316,6 +316,11 @@ final class NamespaceCopy implements NamespaceTags.Listener {
                 .isPresent();
     }
 
+    /** Returns why some hosts of the selectors cannot be kept current. */
+    Optional<RegistryException> hostFailure() {
+        return states.flatMap(known -> known.changes().watches().failure());
+    }
+
     private Optional<Instance> find(InstanceId id) {
         return states.flatMap(known -> known.changes().watches().find(id));
     }

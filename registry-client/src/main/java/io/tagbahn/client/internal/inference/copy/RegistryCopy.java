@@ -162,6 +162,7 @@ public final class RegistryCopy {
     }
 
     private void stateChanged() {
+        logFailure(own, copies().flatMap(copy -> copy.hostFailure().stream()).findFirst());
         Objects.requireNonNull(nextChange.getAndSet(new CompletableFuture<>()))
                 .complete(runtime.nanos().getAsLong());
         completePreparations();

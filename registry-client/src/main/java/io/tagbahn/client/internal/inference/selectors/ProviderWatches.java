@@ -6,10 +6,13 @@ import io.tagbahn.client.internal.inference.selectors.ProviderState.Hosts;
 import io.tagbahn.client.internal.inference.selectors.ProviderState.Status;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.internal.local.PersistentMap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,6 +59,7 @@ public final class ProviderWatches implements HostWatches.Subscriber {
     private final LongSupplier nanos;
     private final Map<String, Watched> byTag = new HashMap<>();
     private final Map<String, List<Watched>> bySubject = new HashMap<>();
+    private final Map<String, RegistryException> failures = new LinkedHashMap<>();
     private final Map<InstanceId, Listing> listings = new ConcurrentHashMap<>();
 
     /** The tags whose entries in {@link #snapshot} may be outdated. */
@@ -114,8 +118,16 @@ public final class ProviderWatches implements HostWatches.Subscriber {
         boolean isVacant = watched.isOnDemand && watched.ids.isEmpty() && before.status() != Status.CURRENT;
         long sinceNanos = before.status() == Status.UNKNOWN ? nanos.getAsLong() : before.sinceNanos();
         watched.hosts = new Hosts(found, isVacant ? Status.VACANT : Status.CURRENT, sinceNanos, before.usedNanos());
+        found.failure()
+                .filter(failure -> !(failure instanceof NotReady))
+                .ifPresentOrElse(failure -> failures.put(tag, failure), () -> failures.remove(tag));
         changed.add(tag);
         changes.hostsChanged(found, before.status() == Status.UNKNOWN);
+    }
+
+    /** Returns why the hosts of some tag cannot be kept current. A node that is still recovering does not count. */
+    public Optional<RegistryException> failure() {
+        return failures.values().stream().findFirst();
     }
 
     private void unlist(Hosts hosts) {
@@ -236,6 +248,7 @@ public final class ProviderWatches implements HostWatches.Subscriber {
 
     private void forget(Watched watched) {
         byTag.remove(watched.tag);
+        failures.remove(watched.tag);
         bySubject.computeIfPresent(
                 HeldRemovals.subjectOf(watched.tag),
                 (subject, all) -> all.remove(watched) && all.isEmpty() ? null : all);
