@@ -70,7 +70,8 @@ final class ValueCosts {
         String query() {
             return "PREFIX : <" + InferenceBench.SHOP + ">\n"
                     + "SELECT ?provider { ?provider " + (this == PATTERN ? ":serves ?customer ; " : "")
-                    + "a :payment ; :offers [ :currency ?currency ; :fee ?fee ; :upTo ?max ] "
+                    + "a :payment ; :offers [ :currency ?currency ; :fee ?fee ; :upTo "
+                    + (this == PATTERN ? "[]" : "?max") + " ] "
                     + ending + " LIMIT 1";
         }
 
