@@ -150,17 +150,20 @@ class RepeatedValueCallsTest {
         for (int i = 0; i < 10; i++) {
             var _ = call(values, SECOND, MOMENT.multipliedBy(10));
         }
-        timer.run(SECOND);
         node.withdrawn.add(1);
         node.remove(1);
-        timer.run(SECOND);
+        timer.run(Duration.ofMillis(300));
 
-        hosts = CompletableFuture::completedFuture;
+        hosts = port -> answerAfter(SECOND, port);
         node.withdrawn.remove(1);
         node.register(1, TestShop.offer("acme", 1));
-        timer.run(SECOND.dividedBy(2));
+        timer.run(Duration.ofMillis(300));
+        List<CompletableFuture<Integer>> calls = Stream.generate(() -> call(values, SECOND.multipliedBy(2), MOMENT))
+                .limit(10)
+                .toList();
+        timer.run(SECOND.multipliedBy(2));
 
-        assertThat(call(values, SECOND, MOMENT)).isCompletedWithValue(1);
+        assertThat(outcomes(calls)).isEqualTo(Map.of("port 1", 10L));
     }
 
     @Test
