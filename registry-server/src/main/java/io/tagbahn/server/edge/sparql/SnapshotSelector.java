@@ -56,7 +56,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /** Feeds the selection core with the SPARQL endpoint's snapshots. It blocks, so it runs on the endpoint's threads. */
-final class Selections {
+final class SnapshotSelector {
 
     /** The total length of the queries that are kept parsed. */
     private static final int PARSED_CHARS_MAX = 1 << 16;
@@ -102,7 +102,8 @@ final class Selections {
 
     private SoftReference<Compiled> compiled = new SoftReference<>(null);
 
-    Selections(Services services, RegistryReader reader, SparqlTerms config, LongSupplier ticker, InstantSource clock) {
+    SnapshotSelector(
+            Services services, RegistryReader reader, SparqlTerms config, LongSupplier ticker, InstantSource clock) {
         this.services = services;
         this.reader = reader;
         this.config = config;
@@ -347,7 +348,7 @@ final class Selections {
                     selector,
                     offers.stream().map(RankedProvider.Offer::tag),
                     offers.stream().flatMap(offer -> offer.hosts().stream()),
-                    searched.stream().map(Selections::forReport).toList(),
+                    searched.stream().map(SnapshotSelector::forReport).toList(),
                     context.token().orElse(""));
         }
         var delivery = new SelectionReport.Delivery(
