@@ -73,7 +73,10 @@ final class ProviderNews {
                         && triples(present.graph(), subject, object).anyMatch(this::isNew));
     }
 
-    /** Ignores blank nodes, which each run creates anew, and links from other versions of the provider. */
+    /**
+     * Returns whether the former graph lacks a triple. A triple with a blank node does not count, because blank nodes
+     * differ between runs of the reasoner. Neither does the link from a version to its provider.
+     */
     private boolean isNew(Triple triple) {
         return !former.graph().contains(triple)
                 && !triple.getPredicate().equals(VERSION_OF)
