@@ -124,10 +124,7 @@ final class AccessReads {
                     Limits.DENY,
                     (client, name) -> client.thrift(
                             "select",
-                            context -> new Discovery.select_args(new SelectQuery(
-                                            "SELECT ?provider { ?provider <http://www.w3.org/2000/01/rdf-schema#subClassOf>* <"
-                                                    + AccessShop.NS + name + "> }")
-                                    .setContext(context)),
+                            context -> new Discovery.select_args(new SelectQuery(selectorOf(name)).setContext(context)),
                             Discovery.select_result::new)),
             dns("%s.concept.tagbahn"),
             dns("%s.service.consul"),
@@ -258,6 +255,11 @@ final class AccessReads {
                         : "/v1/" + words[1].replace("%s", "{}"));
         return Stream.concat(rows, EXEMPT.values().stream().flatMap(List::stream))
                 .collect(Collectors.toSet());
+    }
+
+    static String selectorOf(String concept) {
+        return "SELECT ?provider { ?provider <http://www.w3.org/2000/01/rdf-schema#subClassOf>* <" + AccessShop.NS
+                + concept + "> }";
     }
 
     private static <R extends TBase<R, F>, F extends TFieldIdEnum> Read thrift(

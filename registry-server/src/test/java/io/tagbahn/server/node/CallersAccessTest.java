@@ -86,7 +86,12 @@ final class CallersAccessTest {
                     assertThat(row.get("interface").asString())
                             .isEqualToIgnoringCase(read.name().split(" ", -1)[0]);
                     assertThat(row.get("query").asString())
-                            .isEqualTo(read.name().contains("sparql") ? "*" : term);
+                            .isEqualTo(
+                                    switch (read.name()) {
+                                        case "HTTP sparql" -> "*";
+                                        case "Thrift select" -> "--sparql " + AccessReads.selectorOf(term);
+                                        default -> term;
+                                    });
                     assertThat(row.get("services").toString()).contains("cards");
                 });
     }
