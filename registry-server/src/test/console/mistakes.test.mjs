@@ -79,11 +79,15 @@ afterEach(async () => {
   assert.deepEqual([...errors.splice(0), ...banners], []);
 });
 
-test('a pasted selector gets the command that runs it, and its callers show which provider wins', async () => {
+test('a pasted selector leads to the page that runs it, and its callers show which provider wins', async () => {
   await open('query');
   await page.getByLabel('Value').fill(await example('cheapest.rq'));
   await button('Search').click();
-  await page.getByText('tagbahn discover --sparql selector.rq --bind currency=VALUE --bind days=VALUE').waitFor();
+  await page.getByRole('link', { name: 'Open it on the page Select' }).click();
+  await page.getByLabel('?currency').fill(':EUR');
+  await page.getByLabel('?days').fill('30');
+  await button('Select').click();
+  await page.locator('table[aria-label=Providers] tr', { hasText: 'selected' }).getByText('zenith-1').waitFor();
 
   await open('services', { service: 'acme' });
   await page.getByText('finds acme, zenith').waitFor();

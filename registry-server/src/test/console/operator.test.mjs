@@ -287,7 +287,7 @@ test('a team gets a token for its own service, which opens its namespace and can
   await team.getByRole('link', { name: 'orders' }).waitFor();
   assert.match(team.url(), /ns=prod$/);
   await team.locator('a[data-view=tokens]').waitFor({ state: 'hidden' });
-  assert.deepEqual(await team.locator('#views a:visible').allInnerTexts(), ['Services', 'Instances', 'Dependencies', 'Changes', 'Concepts', 'Query', 'Ontologies']);
+  assert.deepEqual(await team.locator('#views a:visible').allInnerTexts(), ['Services', 'Instances', 'Dependencies', 'Changes', 'Select', 'Concepts', 'Query', 'Ontologies']);
   assert.equal(await page.locator('#views a:visible').count(), 10);
 
   await row.getByRole('button').click();

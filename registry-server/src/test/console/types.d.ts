@@ -33,6 +33,16 @@ type TermMatch = { term: string; tag: string; degree: string; explanation?: stri
 type Ranked = Instance & { substitute: boolean; score?: number; matches: TermMatch[] };
 type QueryResult = Degradable & { instances: Ranked[]; total: number; diagnostics: string[] };
 
+type SelectRequest = { query: string; values: Record<string, string>; withTies: boolean };
+type Unselected = { provider?: string; reason: string; instances: Instance[]; total: number };
+type SelectResult = Degradable & {
+  providers: { row: Record<string, string>; backup: boolean; instances: Instance[] }[];
+  diagnostics: string[]; unselected?: Unselected[]; unselectedTotal?: number; ageMillis: number;
+};
+type ListInstances = (instances: Instance[], total: number) => HTMLElement;
+type RdfTerm = { type: string; value: string; datatype?: string; 'xml:lang'?: string };
+type Property = { iri: string; values: RdfTerm[] };
+
 type CallerRow = {
   caller: string; namespace: string; interface: string; query: string; services: string[]; unavailableServices: string[];
   lastSeenMillis: number; watching: boolean; unmet: boolean; interactive: boolean; monitor?: boolean; infers?: boolean;

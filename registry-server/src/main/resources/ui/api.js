@@ -87,7 +87,7 @@ export function address(path, query) {
  * @param {string} path
  */
 function reads(method, path) {
-  return method === 'GET' || path === '/v1/tags';
+  return method === 'GET' || ['/v1/tags', '/v1/select', '/v1/sparql'].includes(path);
 }
 
 /**

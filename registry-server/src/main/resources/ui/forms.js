@@ -100,7 +100,7 @@ export function restartable(signal, job) {
 
 /**
  * Restarts a job when the user pauses while typing.
- * @param {HTMLInputElement} control
+ * @param {HTMLInputElement | HTMLTextAreaElement} control
  * @param {(delayMillis: number) => void} restart
  */
 export function whenTyped(control, restart) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The query page: terms and filters, ranked results, and why each instance matches. Without a query, it lists names and tags.
 
-import { DEFAULT_NAMESPACE, address, get, namespace, poll } from './api.js';
+import { address, get, namespace, poll } from './api.js';
 import { resolved } from './concepts.js';
 import { count, field, h, pill, put, said, select, update } from './dom.js';
 import { autocomplete, button, checkbox, form, input, newId, restartable, suggestTerms } from './forms.js';
@@ -56,7 +56,7 @@ export const query = {
       tags.show(root, params, signal);
       return;
     }
-    const sparql = conditions.map(([, value]) => SPARQL.exec(value)?.[0]).find(Boolean);
+    const sparql = conditions.map(([, value]) => SPARQL.exec(value)).find(Boolean);
     if (sparql) {
       put(results, h('div', { role: 'alert' }, sparqlAdvice(sparql)));
       return;
@@ -131,20 +131,16 @@ function builder(conditions, options, signal) {
 }
 
 /**
- * Says how to run a SPARQL query, which this page cannot do.
- * @param {string} text the query from its keyword on
+ * Says where a SPARQL query runs.
+ * @param {RegExpExecArray} match of the query from its keyword on
  */
-function sparqlAdvice(text) {
-  const variables = [...text.replace(/<[^<>\s]*>|"[^"]*"/g, '').matchAll(/[?$](\w+)/g)].map(each => each[1]);
-  if (!variables.includes('provider')) {
-    return [h('p', null, 'This is SPARQL, which this page does not run. For a report, send it to ', said(address('/v1/sparql', { ns: namespace() }), 'code'),
-      '. A query that chooses hosts must select ?provider.')];
+function sparqlAdvice({ 0: query, input: text }) {
+  if (!/[?$]provider\b/.test(query)) {
+    return h('p', null, 'This is SPARQL, which this page does not run. For a report, send it to ', said(address('/v1/sparql', { ns: namespace() }), 'code'),
+      '. A query that chooses hosts must select ?provider.');
   }
-  // A variable that occurs only once probably gets its value from the caller.
-  const unbound = variables.filter(name => variables.indexOf(name) === variables.lastIndexOf(name) && !/^(provider$|any|_)/.test(name));
-  const flags = [...unbound.map(name => `--bind ${name}=VALUE`), ...namespace() === DEFAULT_NAMESPACE ? [] : ['--namespace ' + namespace()]];
-  return [h('p', null, 'This is a SPARQL selector. It runs in the caller, so this page cannot run it. Save it as selector.rq, and run:'),
-    h('pre', { tabindex: 0 }, ['tagbahn discover --sparql selector.rq', ...flags].join(' '))];
+  const prefixes = text.match(/\b(?:PREFIX +\S*:|BASE) *<[^<>]*>/gi) ?? [];
+  return h('p', null, 'This is a SPARQL selector. ', h('a', { href: link('select', { query: [...prefixes, query].join('\n') }) }, 'Open it on the page Select'), '.');
 }
 
 /**

@@ -36,6 +36,7 @@ export const MENU = [
     lazy('changes', 'Changes', () => import('./changes.js')),
   ] },
   { title: 'Discover', views: [
+    lazy('select', 'Select', () => import('./select.js')),
     lazy('concepts', 'Concepts', () => import('./concepts.js')),
     lazy('query', 'Query', () => import('./query.js')),
     lazy('ontologies', 'Ontologies', () => import('./ontologies.js')),

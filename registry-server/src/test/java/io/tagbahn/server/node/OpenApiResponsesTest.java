@@ -91,6 +91,8 @@ final class OpenApiResponsesTest extends HttpApiFixture {
         check(schemas, document, seen, "post", "/v1/query", web.post("/v1/query", "{'all':['s']}"));
         String selector = "{'query':'SELECT ?provider { VALUES ?provider { <" + NS + "Livro> } }','why':'s'}";
         check(schemas, document, seen, "post", "/v1/select", web.post("/v1/select", selector));
+        String explained = "{'query':'SELECT ?provider { ?provider a <" + NS + "Nada> }','explain':true}";
+        check(schemas, document, seen, "post", "/v1/select", web.post("/v1/select", explained));
         check(schemas, document, seen, "post", "/v1/watch", web.post("/v1/watch", "{'all':['s']}"));
         check(schemas, document, seen, "post", "/v1/lookups", web.post("/v1/lookups", "{'tags':['s']}"));
         check(

@@ -9,6 +9,7 @@ import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.axioms.TagTriples;
 import io.tagbahn.semantics.internal.closure.TermClosure;
+import io.tagbahn.semantics.internal.description.OwnedIri;
 import io.tagbahn.semantics.internal.query.ProviderQuery;
 import io.tagbahn.semantics.internal.reasoning.ProviderFacts;
 import io.tagbahn.semantics.internal.rules.PredicateSet;
@@ -21,7 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -41,6 +44,64 @@ public record HostExplanation(
         Optional<ProviderRanking> ranking,
         Optional<Rejections> rejections,
         Map<InstanceId, RankedProvider> rejected) {
+
+    /**
+     * The hosts of one service that are not selected, for the same reason.
+     *
+     * @param provider absent if it has no name
+     * @param reason completes a sentence that starts with the id of a host
+     */
+    public record Unselected(Optional<String> provider, List<Instance> hosts, Supplier<String> reason) {}
+
+    /** What decides the reason for a host. It sorts those first that have come closest to being selected. */
+    private record Standing(int stage, int rank, String provider, String service, String availability) {
+
+        static final Comparator<Standing> ORDER = Comparator.comparingInt(Standing::stage)
+                .thenComparingInt(Standing::rank)
+                .thenComparing(Standing::provider)
+                .thenComparing(Standing::service)
+                .thenComparing(Standing::availability);
+    }
+
+    /** Groups the hosts that are not selected, starting with those that have come closest. */
+    public List<Unselected> unselected(List<SnapshotUpdater.Host> hosts) {
+        Map<Standing, List<Instance>> groups = new TreeMap<>(Standing.ORDER);
+        for (SnapshotUpdater.Host host : hosts) {
+            if (!selected.contains(host.instance().id())) {
+                groups.computeIfAbsent(standingOf(host), _ -> new ArrayList<>()).add(host.instance());
+            }
+        }
+        return groups.entrySet().stream()
+                .map(group -> new Unselected(
+                        Optional.of(group.getKey().provider()).filter(name -> !name.isEmpty()),
+                        group.getValue(),
+                        () -> verdict(group.getValue().getFirst())))
+                .toList();
+    }
+
+    private Standing standingOf(SnapshotUpdater.Host host) {
+        Instance instance = host.instance();
+        String service = instance.serviceName().value();
+        String availability = instance.canTakeCalls() ? "" : whyNoCalls(instance);
+        RankedProvider found = matched.getOrDefault(instance.id(), rejected.get(instance.id()));
+        Optional<String> provider = Optional.ofNullable(found)
+                .map(RankedProvider::name)
+                .or(() -> host.tags().stream()
+                        .flatMap(tag -> OwnedIri.subjectOf(tag).stream())
+                        .map(OwnedIri::originalProvider)
+                        .findFirst());
+        int stage = matched.containsKey(instance.id()) ? 0 : found != null ? 1 : provider.isPresent() ? 2 : 3;
+        return new Standing(
+                stage,
+                found == null ? 0 : found.rank(),
+                provider.filter(name -> !OwnedIri.isUnnamed(name)).orElse(""),
+                service,
+                availability);
+    }
+
+    private static String whyNoCalls(Instance host) {
+        return host.status() == InstanceStatus.UP ? "its weight is 0" : "its status is " + host.status();
+    }
 
     /**
      * Returns a sentence about each host. The facts follow once for all hosts that have the same tags.
@@ -71,8 +132,7 @@ public record HostExplanation(
                             .map(this::tiesOf)
                             .orElse("");
         } else if (!host.canTakeCalls()) {
-            return "is not selected, and cannot take calls: its "
-                    + (host.status() == InstanceStatus.UP ? "weight is 0" : "status is " + host.status());
+            return "is not selected, and cannot take calls: " + whyNoCalls(host);
         } else if (matching.contains(host.id())) {
             return "matches"
                     + Optional.ofNullable(matched.get(host.id()))

@@ -37,6 +37,10 @@ final class SelectRoute {
                     if (!result.explanation().isEmpty()) {
                         JsonViews.texts(json, "explanation", result.explanation());
                     }
+                    result.unselected().ifPresent(unselected -> {
+                        JsonViews.list(json, "unselected", unselected.first(), SelectRoute::unselected);
+                        json.writeNumberProperty("unselectedTotal", unselected.total());
+                    });
                     JsonViews.degraded(json, result);
                     json.writeNumberProperty("ageMillis", result.age().toMillis());
                     json.writeEndObject();
@@ -53,23 +57,34 @@ final class SelectRoute {
         json.writeEndObject();
     }
 
+    private static void unselected(JsonGenerator json, SelectionService.Unselected unselected) {
+        json.writeStartObject();
+        unselected.provider().ifPresent(provider -> json.writeStringProperty("provider", provider));
+        json.writeStringProperty("reason", unselected.reason());
+        JsonViews.list(json, "instances", unselected.instances(), JsonViews::instance);
+        json.writeNumberProperty("total", unselected.total());
+        json.writeEndObject();
+    }
+
     private static final class Body {
 
         private @Nullable String query;
         private Map<String, String> values = Map.of();
         private boolean withTies;
         private Optional<String> why = Optional.empty();
+        private boolean explain;
 
         SelectionService.Request read(JsonReader json) {
             json.object(Map.of(
                     "query", () -> query = json.text(),
                     "values", () -> values = json.map(SelectionService.VALUES_MAX, json::text),
                     "withTies", () -> withTies = json.bool(),
-                    "why", () -> why = Optional.of(json.text())));
+                    "why", () -> why = Optional.of(json.text()),
+                    "explain", () -> explain = json.bool()));
             if (query == null) {
                 throw new InvalidArgument("query", "missing");
             }
-            return new SelectionService.Request(query, values, withTies, why);
+            return new SelectionService.Request(query, values, withTies, why, explain);
         }
     }
 }

@@ -14,14 +14,12 @@ import io.tagbahn.model.Literal;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.OntologyInfo;
-import io.tagbahn.model.Tag;
 import io.tagbahn.model.Term;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.ReasoningLimits;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.limits.MemoryBudget;
-import io.tagbahn.semantics.internal.ranking.HostExplanation;
 import io.tagbahn.semantics.internal.ranking.HostJoin;
 import io.tagbahn.semantics.internal.ranking.HostSnapshot;
 import io.tagbahn.semantics.internal.ranking.ProviderRanking;
@@ -32,7 +30,6 @@ import io.tagbahn.semantics.internal.reasoning.TagReasoner;
 import io.tagbahn.semantics.internal.rules.PredicateSet;
 import io.tagbahn.semantics.internal.selection.FactGraph;
 import io.tagbahn.semantics.internal.selection.Providers;
-import io.tagbahn.semantics.internal.selection.Rejections;
 import io.tagbahn.semantics.internal.selection.SelectionReport;
 import io.tagbahn.semantics.internal.sparql.Budget;
 import io.tagbahn.server.service.Services;
@@ -43,7 +40,6 @@ import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,7 +49,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 
 /** Feeds the selection core with the SPARQL endpoint's snapshots. It blocks, so it runs on the endpoint's threads. */
 final class SnapshotSelector {
@@ -68,23 +63,6 @@ final class SnapshotSelector {
 
     /** @param version the IRIs and the hashes of the ontologies */
     private record Compiled(List<String> version, TagReasoner reasoner) {}
-
-    /** What a selector has found in one namespace. */
-    private record Found(
-            Namespace namespace,
-            RegistrySnapshot snapshot,
-            InferredGraph.State state,
-            Providers providers,
-            ProviderRanking ranking) {
-
-        int selectionHash() {
-            return 31 * System.identityHashCode(state) + providers.selectionHash();
-        }
-
-        Availability availability() {
-            return Availability.best(ranking.examined(), RankedProvider::availability);
-        }
-    }
 
     private final Services services;
     private final RegistryReader reader;
@@ -142,10 +120,11 @@ final class SnapshotSelector {
                     + " let the token read the fallbacks");
         }
         List<SelectionService.Provider> providers = providersOf(best.ranking());
-        List<String> explanation = request.why()
-                .map(service -> explain(service, searched, best, budget))
-                .orElse(List.of());
-        checkSize(providers, explanation);
+        SelectionReasons reasons = new SelectionReasons(searched, best, budget);
+        List<String> explanation = request.why().map(reasons::ofService).orElse(List.of());
+        Optional<SelectionService.UnselectedList> unselected =
+                request.listsUnselected() ? Optional.of(reasons.ofUnselected()) : Optional.empty();
+        checkSize(providers, explanation, unselected);
         long nowNanos = ticker.getAsLong();
         int selectionHash = searched.stream().map(Found::selectionHash).toList().hashCode();
         recent.reportIfNew(
@@ -155,7 +134,12 @@ final class SnapshotSelector {
                 .max()
                 .orElseThrow();
         return new SelectionService.Result(
-                providers, diagnostics, explanation, degradedReason(order, searched, best), Duration.ofNanos(ageNanos));
+                providers,
+                diagnostics,
+                explanation,
+                unselected,
+                degradedReason(order, searched, best),
+                Duration.ofNanos(ageNanos));
     }
 
     private static SparqlSelector bind(SparqlSelector query, SelectionService.Request request) {
@@ -283,51 +267,17 @@ final class SnapshotSelector {
         return searched.stream().map(found -> found.snapshot().degradedReason()).reduce(reason, DegradedReason::worst);
     }
 
-    private static List<String> explain(String service, List<Found> searched, Found best, Budget budget) {
-        Set<InstanceId> selected = best.ranking().selected().stream()
-                .flatMap(provider -> provider.hosts().stream())
-                .filter(Instance::canTakeCalls)
-                .map(Instance::id)
-                .collect(Collectors.toSet());
-        List<String> lines = new ArrayList<>();
-        for (Found found : searched) {
-            Map<Instance, List<Tag>> tagsByHost = new HashMap<>();
-            found.snapshot().tables().hosts(found.namespace()).stream()
-                    .filter(host -> host.instance().serviceName().value().equals(service))
-                    .forEach(host -> tagsByHost.put(
-                            host.instance(),
-                            host.tags().stream().map(Tag::parse).toList()));
-            if (searched.size() > 1) {
-                lines.add("in the namespace " + found.namespace() + ":");
-            }
-            if (tagsByHost.isEmpty()) {
-                lines.add("no instance of " + service + " is registered");
-            }
-            HostSnapshot hosts = found.state().hosts();
-            SparqlSelector selector = found.ranking().selector();
-            Rejections rejections = Selection.explain(hosts, selector, budget);
-            Map<InstanceId, RankedProvider> matched =
-                    new HostJoin(selector, found.providers(), hosts.tags(), hosts).byHost();
-            lines.addAll(new HostExplanation(
-                            selector,
-                            found.namespace().equals(best.namespace()) ? selected : Set.of(),
-                            matched.keySet(),
-                            matched,
-                            Optional.of(found.ranking()).filter(_ -> ProviderRanking.hasLimit(selector)),
-                            Optional.of(rejections),
-                            new HostJoin(selector, rejections.providers(), hosts.tags(), hosts).byHost())
-                    .lines(tagsByHost, hosts.tags().index().closure(), Optional.of(hosts.graph()), PredicateSet.ALL));
-        }
-        return lines;
-    }
-
-    private void checkSize(List<SelectionService.Provider> providers, List<String> explanation) {
+    private void checkSize(
+            List<SelectionService.Provider> providers,
+            List<String> explanation,
+            Optional<SelectionService.UnselectedList> unselected) {
         long bytes = explanation.stream().mapToLong(String::length).sum();
+        for (SelectionService.Unselected each :
+                unselected.map(SelectionService.UnselectedList::first).orElse(List.of())) {
+            bytes += each.reason().length() + bytesOf(each.instances());
+        }
         for (SelectionService.Provider provider : providers) {
-            bytes += provider.row().values().stream().mapToLong(String::length).sum()
-                    + provider.instances().stream()
-                            .mapToLong(host -> InstanceView.encodedBytesMax(host))
-                            .sum();
+            bytes += provider.row().values().stream().mapToLong(String::length).sum() + bytesOf(provider.instances());
         }
         if (providers.size() > config.rows() || bytes > config.answerBytes()) {
             throw new InvalidArgument(
@@ -335,6 +285,12 @@ final class SnapshotSelector {
                     "result exceeds " + config.rows() + " rows or " + config.answerBytes()
                             + " bytes; narrow the query or add a LIMIT");
         }
+    }
+
+    private static long bytesOf(List<Instance> hosts) {
+        return hosts.stream()
+                .mapToLong(host -> InstanceView.encodedBytesMax(host))
+                .sum();
     }
 
     private void record(SparqlSelector selector, List<Found> searched, Found best, CallContext context, Budget budget) {

@@ -112,7 +112,8 @@ public final class ThriftEdge {
                             query.getQuery(),
                             query.isSetValues() ? query.getValues() : Map.of(),
                             query.isWithTies(),
-                            Optional.ofNullable(query.getWhy()));
+                            Optional.ofNullable(query.getWhy()),
+                            /* listsUnselected= */ false);
                     return selections
                             .select(request, admit(query.getContext(), call))
                             .thenApply(ThriftEdge::toWire);

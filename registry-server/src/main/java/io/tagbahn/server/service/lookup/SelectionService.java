@@ -26,8 +26,10 @@ public interface SelectionService {
     /**
      * @param values one term in Turtle's syntax for each variable
      * @param why the service whose instances the result explains
+     * @param listsUnselected whether the result says why each other provider is not selected
      */
-    record Request(String query, Map<String, String> values, boolean withTies, Optional<String> why) {
+    record Request(
+            String query, Map<String, String> values, boolean withTies, Optional<String> why, boolean listsUnselected) {
 
         public Request {
             if (values.size() > VALUES_MAX) {
@@ -49,6 +51,22 @@ public interface SelectionService {
     record Provider(Map<String, String> row, boolean isBackup, List<Instance> instances) {}
 
     /**
+     * Instances of one service that are not selected, for the same reason.
+     *
+     * @param instances the first of {@code total}
+     */
+    record Unselected(Optional<String> provider, String reason, List<Instance> instances, int total) {
+
+        public static final int INSTANCES_MAX = 10;
+    }
+
+    /** @param first those of {@code total} that have come closest to being selected */
+    record UnselectedList(List<Unselected> first, int total) {
+
+        public static final int ENTRIES_MAX = 200;
+    }
+
+    /**
      * @param providers the selected ones and then their backups, best first
      * @param age of the oldest snapshot that was searched
      */
@@ -56,6 +74,7 @@ public interface SelectionService {
             List<Provider> providers,
             List<String> diagnostics,
             List<String> explanation,
+            Optional<UnselectedList> unselected,
             DegradedReason degradedReason,
             Duration age)
             implements Degradable {}
