@@ -48,6 +48,22 @@ try {
   await page.goto(node.url + '#/query?all=payment&rank=relevance');
   await page.locator('svg.graph').waitFor();
   await save(page, 'query');
+
+  const example = name => readFile(new URL('examples/payments/' + name, ROOT), 'utf8');
+  for (const id of INSTANCES) {
+    await node.call('DELETE', '/v1/instances/' + id);
+  }
+  for (const [i, service] of ['acme', 'globex'].entries()) {
+    const { body } = await node.call('POST', '/v1/tags', await example(service + '.ttl'), { 'content-type': 'text/turtle' });
+    await node.register(service + '-1', { service, host: '127.0.0.1', port: 9101 + i, tags: body.tags });
+  }
+  await page.setViewportSize({ width: 1280, height: 770 });
+  await page.goto(`${node.url}#/select?${new URLSearchParams({ query: (await example('cheapest.rq')).replace(/^.*\n/, '') })}`);
+  await page.getByLabel('?currency').fill(':USD');
+  await page.getByRole('button', { name: 'Select', exact: true }).click();
+  await page.getByText('it is backup 1').waitFor();
+  await page.locator('[aria-label=Properties] dl').waitFor();
+  await save(page, 'select');
 } finally {
   await browser?.close();
   await node.stop();

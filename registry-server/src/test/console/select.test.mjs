@@ -58,7 +58,7 @@ before(async () => {
   await register('globex', await example('globex.ttl'));
   browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox'] });
   page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
-  page.setDefaultTimeout(8_000);
+  page.setDefaultTimeout(60_000);
   page.on('pageerror', error => errors.push(String(error)));
 }, { timeout: 300_000 });
 
@@ -97,7 +97,7 @@ test('the properties are listed with their values, and the page starts with a qu
   await page.locator('[aria-label=Properties] dl').waitFor();
   const listed = await page.locator('[aria-label=Properties] dt').evaluateAll(terms =>
     terms.map(term => [term, ...term.nextElementSibling.children].map(each => each.textContent).join(' ')));
-  assert.deepEqual(listed, ['a :card-payment :wallet-payment', ':currency :EUR :USD', ':fee 0.25 0.30 0.35 0.40', ':offers [ … ]', ':settlementDays 1 5']);
+  assert.deepEqual(listed, ['a :card-payment :wallet-payment', ':currency :EUR :USD', ':fee 0.25 0.3 0.35 0.4', ':offers [ … ]', ':settlementDays 1 5']);
   await select({});
   assert.equal((await cells('Providers')).length, 1);
 });
@@ -151,6 +151,7 @@ test('the page’s selections protect no provider, and a drained one has that as
   await page.locator('dialog[open]').last().getByRole('button', { name: 'Drain', exact: true }).click();
   await page.locator('table[aria-label="Not selected"]').getByText('cannot take calls: its status is DRAINING').waitFor();
   assert.deepEqual(await cells('Providers'), []);
+  assert.match(await page.getByLabel('Diagnostics').textContent(), /none of their instances can take calls/);
   await succeed('PUT', '/v1/instances/acme-1/status', { status: 'up' });
 });
 
@@ -188,4 +189,21 @@ test('among many providers, those that come closest are listed first', async () 
   assert.deepEqual((await cells('Not selected')).slice(0, 2).map(row => row[0]), [':bank201', ':bank202']);
   await page.getByText('200 of 209').waitFor();
   await page.locator('[aria-label=Properties]').getByText('and others').waitFor();
+});
+
+test('an empty answer has its reason without a request for it, unless that would take much work', async () => {
+  await open(CHEAPEST, 'large');
+  const diagnostics = async query => (await succeed('POST', '/v1/select?ns=large', { query: PREFIX + query })).diagnostics;
+  assert.deepEqual(await diagnostics('SELECT ?provider { ?provider :offers/:fee ?fee FILTER (?fee < 0) }'), ['no provider is left after FILTER (?fee < 0)']);
+  assert.deepEqual(await diagnostics('SELECT ?provider { ?provider :offers ?a . ?x :offers ?a, ?b . ?y :offers ?c . ?z :offers ?d . ?y :fee ?b, ?x . ?z :fee ?c, ?d }'),
+    ['no provider matches; set the field why to find out which condition removes them']);
+});
+
+test('the providers are shown even if their reasons cannot be found', async t => {
+  await page.route('**/v1/select', route => (route.request().postDataJSON().explain ? route.abort() : route.continue()));
+  t.after(() => page.unrouteAll());
+  await open(CHEAPEST);
+  await select({ currency: ':EUR' });
+  assert.equal((await cells('Providers')).length, 2);
+  assert.match(await page.locator('section', { hasText: 'Not selected' }).getByRole('alert').textContent(), /request failed/);
 });

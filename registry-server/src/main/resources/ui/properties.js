@@ -29,6 +29,7 @@ async function rowsOf(ns, query, signal) {
  * Returns the most frequent properties of a namespace, with a row for each of their first values.
  * @param {string} ns
  * @param {AbortSignal} signal
+ * @returns {Promise<Record<string, RdfTerm>[]>}
  */
 async function statedIn(ns, signal) {
   const properties = await rowsOf(ns, `SELECT ?p { [] tb:predicate ?p FILTER (?p != <http://www.w3.org/ns/prov#specializationOf>) }
@@ -47,7 +48,13 @@ export async function readProperties(signal) {
   /** @type {Namespaces} */
   const { namespaces } = await get('/v1/namespaces', {}, signal);
   for (const ns of namespaces.find(each => each.name === namespace())?.fallback ?? []) {
-    rows.push(...await statedIn(ns, signal).catch(error => (error instanceof Problem && error.status === 403 ? [] : Promise.reject(error))));
+    try {
+      rows.push(...await statedIn(ns, signal));
+    } catch (error) {
+      if (!(error instanceof Problem && error.status === 403)) {
+        throw error;
+      }
+    }
   }
   return [...new Set(rows.map(row => row.p.value))].map(iri => ({ iri, values: rows.filter(row => row.p.value === iri).map(row => row.o) }));
 }
@@ -94,7 +101,7 @@ function inTurtle({ type, value, datatype = XSD + 'string', 'xml:lang': language
 export function showProperties(root, suggestions, properties, short) {
   const written = properties.slice(0, PROPERTIES_MAX).map(({ iri, values }) => ({
     name: iri === TYPE ? 'a' : iriInTurtle(iri, short),
-    texts: [...new Set(values.map(each => inTurtle(each, short)))].sort(TEXT_ORDER.compare),
+    texts: [...new Set(values.map(each => inTurtle(each, short)))].sort((one, other) => Number(one) - Number(other) || TEXT_ORDER.compare(one, other)),
   })).sort((one, other) => Number(other.name === 'a') - Number(one.name === 'a') || TEXT_ORDER.compare(one.name, other.name));
   update(root,
     written.length === 0

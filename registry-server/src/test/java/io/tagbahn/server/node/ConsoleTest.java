@@ -35,7 +35,8 @@ final class ConsoleTest {
             "svg", "image/svg+xml");
 
     /** Vocabulary and example IRIs, which are never fetched. */
-    private static final Pattern NAMES = Pattern.compile("https?://(www\\.w3\\.org/|example\\.org/|…)");
+    private static final Pattern NAMES =
+            Pattern.compile("https?://(www\\.w3\\.org/|tagbahn\\.io/ns#|example\\.org/|…)");
 
     @TempDir
     private Path folder;

@@ -111,7 +111,7 @@ public record HostExplanation(
     public List<String> lines(
             Map<Instance, List<Tag>> hosts, TermClosure closure, Optional<FactGraph> graph, PredicateSet queried) {
         List<String> lines = new ArrayList<>();
-        rejections.flatMap(Rejections::lastCondition).ifPresent(last -> lines.add("no provider is left after " + last));
+        rejections.flatMap(Rejections::sentence).ifPresent(lines::add);
         hosts.entrySet().stream()
                 .sorted(Comparator.comparing(host -> host.getKey().id()))
                 .collect(Collectors.groupingBy(

@@ -13,4 +13,10 @@ import java.util.Optional;
  * @param lastCondition the condition that removes the last providers, if the query has no row
  */
 public record Rejections(
-        Providers providers, List<Rejection> reasons, Rejection ofOthers, Optional<String> lastCondition) {}
+        Providers providers, List<Rejection> reasons, Rejection ofOthers, Optional<String> lastCondition) {
+
+    /** Says why the query has no row, or nothing if it has one. */
+    public Optional<String> sentence() {
+        return lastCondition.map(last -> "no provider is left after " + last);
+    }
+}

@@ -66,6 +66,20 @@ public final class Budget {
         this.endNanos = ticker.getAsLong() + time.toNanos();
     }
 
+    /**
+     * Returns a budget for work that the query can do without. It ends with an {@link InvalidArgument} after this many
+     * steps, or after half of the remaining time.
+     */
+    public Budget part(long steps) {
+        Budget part = new Budget(
+                rowsMax,
+                ticker,
+                Duration.ofNanos(nanosLeft() / 2),
+                () -> new InvalidArgument("query", "takes too long"));
+        part.limitSteps(steps);
+        return part;
+    }
+
     /** Runs a query, and throws the failure that aborted it, even if Jena has replaced or swallowed that. */
     public <T> T enforce(Supplier<T> query) {
         T result;

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.sparql;
 
+import io.tagbahn.model.Availability;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.internal.ranking.HostExplanation;
@@ -25,12 +28,57 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * Explains a selection. Each method runs the query's conditions again, so it blocks.
- *
- * @param best the namespace whose providers are selected
- */
-record SelectionReasons(List<Found> searched, Found best, Budget budget) {
+/** Explains one selection. That runs the query again for each of its conditions, so it blocks. */
+final class SelectionReasons {
+
+    /** The work for a reason that nobody has asked for. It is enough for about a thousand providers. */
+    private static final long UNASKED_STEPS_MAX = 50_000;
+
+    private final List<Found> searched;
+    private final Found best;
+    private final Budget budget;
+    private final Map<Namespace, Rejections> known = new HashMap<>();
+
+    /** @param best the namespace whose providers are selected */
+    SelectionReasons(List<Found> searched, Found best, Budget budget) {
+        this.searched = searched;
+        this.best = best;
+        this.budget = budget;
+    }
+
+    /**
+     * Names the condition that removes the last providers in each namespace, if none is selected. Call it last, because
+     * it has little time unless another method has done the work.
+     */
+    List<String> ofEmptyAnswer() {
+        if (best.availability().isBetterThan(Availability.NO_CALLS)) {
+            return List.of();
+        }
+        List<String> reasons = new ArrayList<>();
+        for (Found found : searched) {
+            String place = searched.size() > 1 ? "in the namespace " + found.namespace() + ", " : "";
+            if (found.providers().iris().isEmpty()) {
+                lastCondition(found).ifPresent(reason -> reasons.add(place + reason));
+            } else if (!found.ranking().examined().isEmpty()) {
+                reasons.add(place + "providers match, but none of their instances can take calls");
+            }
+        }
+        return reasons;
+    }
+
+    private Optional<String> lastCondition(Found found) {
+        try {
+            return rejections(found, budget.part(UNASKED_STEPS_MAX)).sentence();
+        } catch (InvalidArgument _) {
+            return Optional.of("no provider matches; set the field why to find out which condition removes them");
+        }
+    }
+
+    private Rejections rejections(Found found, Budget within) {
+        return known.computeIfAbsent(
+                found.namespace(),
+                _ -> Selection.explain(found.state().hosts(), found.ranking().selector(), within));
+    }
 
     /** Returns sentences about each instance of a service. */
     List<String> ofService(String service) {
@@ -85,7 +133,7 @@ record SelectionReasons(List<Found> searched, Found best, Budget budget) {
                 .collect(Collectors.toSet());
         HostSnapshot hosts = found.state().hosts();
         SparqlSelector selector = found.ranking().selector();
-        Rejections rejections = Selection.explain(hosts, selector, budget);
+        Rejections rejections = rejections(found, budget);
         Map<InstanceId, RankedProvider> matched =
                 new HostJoin(selector, found.providers(), hosts.tags(), hosts).byHost();
         return new HostExplanation(

@@ -124,6 +124,7 @@ final class SnapshotSelector {
         List<String> explanation = request.why().map(reasons::ofService).orElse(List.of());
         Optional<SelectionService.UnselectedList> unselected =
                 request.listsUnselected() ? Optional.of(reasons.ofUnselected()) : Optional.empty();
+        diagnostics.addAll(reasons.ofEmptyAnswer());
         checkSize(providers, explanation, unselected);
         long nowNanos = ticker.getAsLong();
         int selectionHash = searched.stream().map(Found::selectionHash).toList().hashCode();
@@ -171,13 +172,8 @@ final class SnapshotSelector {
 
     /** Stores the rows for all values, in at most half of the request's remaining time. */
     private void store(FactGraph graph, SparqlSelector selector, InferredGraph.State state, Budget request) {
-        Budget budget = new Budget(
-                config.rowsHeld(),
-                ticker,
-                Duration.ofNanos(request.nanosLeft() / 2),
-                () -> new InvalidArgument("query", "storing its rows takes too long"));
         try {
-            graph.store(selector, budget, state.bytesMax());
+            graph.store(selector, request.part(Long.MAX_VALUE), state.bytesMax());
         } catch (InvalidArgument _) {
             // The query goes on running for each value.
         }
