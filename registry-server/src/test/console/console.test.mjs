@@ -17,7 +17,7 @@ const PICTURES = process.env.CONSOLE_PICTURES;
 
 const NS = 'http://example.org/obras#';
 const CASE_STUDY = new URL('../../../../ontology/src/main/resources/io/tagbahn/casestudy/', import.meta.url);
-const VIEWS = ['cluster', 'services', 'instances', 'dependencies', 'concepts', 'query', 'planner', 'tokens', 'ontologies', 'changes', 'load'];
+const VIEWS = ['cluster', 'services', 'instances', 'dependencies', 'select', 'concepts', 'query', 'planner', 'tokens', 'ontologies', 'changes', 'load'];
 const HORROR = '#/meaning?' + new URLSearchParams({ kind: 'statement', q: ':Obra :temUmGenero :Terror' });
 
 let node;

@@ -288,7 +288,7 @@ test('a team gets a token for its own service, which opens its namespace and can
   assert.match(team.url(), /ns=prod$/);
   await team.locator('a[data-view=tokens]').waitFor({ state: 'hidden' });
   assert.deepEqual(await team.locator('#views a:visible').allInnerTexts(), ['Services', 'Instances', 'Dependencies', 'Changes', 'Select', 'Concepts', 'Query', 'Ontologies']);
-  assert.equal(await page.locator('#views a:visible').count(), 10);
+  assert.equal(await page.locator('#views a:visible').count(), 11);
 
   await row.getByRole('button').click();
   await click('Revoke', page.getByRole('dialog'));

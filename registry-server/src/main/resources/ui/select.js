@@ -56,7 +56,9 @@ export const select = {
     adapt();
     readProperties(signal).then(found => {
       properties = found;
-      text.value ||= startingQuery(found);
+      if (document.activeElement !== text) {
+        text.value ||= startingQuery(found);
+      }
       adapt();
     }, error => signal.aborted || trouble.show(error));
   },
