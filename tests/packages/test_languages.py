@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Generates code from the IDL for languages that have no package, and looks up a concept with it."""
+"""Generates code from the IDL for languages that have no package, and finds services with it."""
 
 import shutil
 import unittest
@@ -42,6 +42,24 @@ class LanguagesTest(unittest.TestCase):
 
     def test_ruby(self):
         self.check("rb", "ruby", "-W0", "-Igen-rb", "lookup.rb")
+
+    def test_ruby_registers_descriptions_and_reaches_the_cheapest_provider(self):
+        example = ROOT / "examples/payments"
+        self.work.run(["thrift", "--gen", "rb", IDL])
+        ruby = ["ruby", "-W0", "-Igen-rb", "payments.rb", self.port]
+        providers = {}
+        for name in ["acme", "globex"]:
+            providers[name] = self.work.start(name, [*ruby, "provide", name, example / f"{name}.ttl"])
+            self.addCleanup(self.node.request, "DELETE", f"/v1/instances/{name}", absent_ok=True)
+            self.assertEqual("registered\n", providers[name].stdout.readline())
+
+        def pay():
+            return self.work.run([*ruby, "pay", example / "cheapest.rq", "EUR", "USD"]).splitlines()
+
+        eventually(lambda: self.assertEqual(["paid acme in EUR for 0.25", "paid globex in USD for 0.35"], pay()))
+        providers["acme"].kill()
+        providers["acme"].wait()
+        self.assertEqual(["paid globex in EUR for 0.3 as a backup", "paid globex in USD for 0.35"], pay())
 
     def test_php(self):
         self.check("php", "php", "-d", "include_path=gen-php:/usr/lib/php", "lookup.php")
