@@ -61,6 +61,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Selects over HTTP and Thrift, and compares that with Java. Each test has its own namespace and fallback. */
 @Tag("extended")
@@ -80,6 +82,11 @@ final class SelectOnNodeTest {
     private Namespace namespace;
     private RegistryClient own;
     private RegistryClient fallback;
+
+    enum Api {
+        HTTP,
+        THRIFT
+    }
 
     private record Picked(Map<String, String> row, boolean isBackup, List<Integer> ports) {}
 
@@ -213,6 +220,50 @@ final class SelectOnNodeTest {
         assertThat(isSafeToDrain(globex)).isTrue();
     }
 
+    /** The numbers of earlier values are below and above those at which the record's rows become shared. */
+    @ParameterizedTest
+    @CsvSource({"HTTP, 1", "HTTP, 150", "THRIFT, 1", "THRIFT, 150"})
+    void everyNodeRefusesToDrainOnlyTheLastProviderOfAValue(Api api, int earlierValues) throws Exception {
+        Registration acme = deploy(own, "acme", 1, "EUR", 1);
+        Registration globex = deploy(own, "globex", 2, "EUR", 2);
+        Registration dollars = deploy(own, "dollars", 3, "USD", 1);
+        Registration pounds = deploy(own, "pounds", 4, "GBP", 1);
+        await().untilAsserted(() -> assertThat(select(api, ":EUR", 2)).hasSize(2));
+        for (int max = 3; max < 2 + earlierValues; max++) {
+            assertThat(select(api, ":EUR", max)).hasSize(2);
+        }
+        await().untilAsserted(() -> assertThat(select(api, ":USD", 2)).hasSize(1));
+
+        for (int node = 0; node < 2; node++) {
+            try (RegistryClient operator = connect(node)) {
+                assertThat(Stream.of(acme, globex, dollars, pounds)
+                                .filter(host -> !drain(operator, /* isDryRun= */ true, host)))
+                        .containsExactly(dollars);
+            }
+        }
+        try (RegistryClient operator = connect(1)) {
+            assertThat(drain(operator, /* isDryRun= */ false, acme)).isTrue();
+            assertThat(drain(operator, /* isDryRun= */ false, globex)).isFalse();
+            assertThat(drain(operator, /* isDryRun= */ false, dollars)).isFalse();
+        }
+        await().untilAsserted(() ->
+                assertThat(select(api, ":EUR", 2)).extracting(Picked::ports).containsExactly(List.of(2)));
+        assertThat(select(api, ":USD", 2)).hasSize(1);
+    }
+
+    @Test
+    void valueThatMovesToAnotherNodeReplacesItsReport() {
+        Registration acme = deploy(own, "acme", 1, "EUR", 1);
+        awaitProviders(1);
+        deploy(own, "globex", 2, "EUR", 2);
+        assertThat(isSafeToDrain(acme)).isFalse();
+
+        await().untilAsserted(() -> assertThat(providersOf(post(cluster.node(1), body(CHEAPEST, EUROS))))
+                .hasSize(2));
+
+        assertThat(isSafeToDrain(acme)).isTrue();
+    }
+
     @Test
     void whyGivesTheSentencesOfTheJavaClient() throws IOException, InterruptedException {
         deploy(own, "acme", 1, "EUR", 1);
@@ -248,10 +299,10 @@ final class SelectOnNodeTest {
                 .extracting(provider -> provider.row().get("note"))
                 .containsExactly("\" } > \n#");
         for (String value : List.of(":EUR ] } #", "<urn:a> . ?s ?p ?o", "\"a\"\n\"b\"", "?fee", "", ":EUR ", "x:y")) {
-            assertRefused(post(node, body(CHEAPEST, Map.of("currency", value, "max", "1"))), "?currency");
+            assertRefused(post(node, body(CHEAPEST, Map.of("currency", value, "max", "1"))), "values.currency");
         }
         assertRefused(post(node, body(CHEAPEST, Map.of("currency", ":EUR"))), "?max");
-        assertRefused(post(node, body(CHEAPEST, Map.of("colour", "1"))), "?colour");
+        assertRefused(post(node, body(CHEAPEST, Map.of("colour", "1"))), "values.colour");
         assertRefused(post(node, body(PREFIX + "SELECT ?provider {\n ?provider ; }", Map.of())), "line 3");
         assertRefused(post(node, body(echo, Map.of("note", "1".repeat(70_000)))), "sparql.query-bytes");
         assertRefused(post(node, new JsonObject()), "query");
@@ -347,12 +398,30 @@ final class SelectOnNodeTest {
         return post(cluster.node(0), body).body();
     }
 
+    private List<Picked> select(Api api, String currency, int max)
+            throws IOException, InterruptedException, TException {
+        Map<String, String> values = Map.of("currency", currency, "max", "" + max);
+        return switch (api) {
+            case HTTP -> providersOf(post(cluster.node(0), body(CHEAPEST, values)));
+            case THRIFT -> overThrift(cluster.node(0), new SelectQuery(CHEAPEST).setValues(values));
+        };
+    }
+
+    private RegistryClient connect(int node) {
+        return RegistryClient.connect(TestClients.patient(cluster.node(node)).withNamespace(namespace));
+    }
+
     private boolean isSafeToDrain(Registration... hosts) {
+        return drain(own, /* isDryRun= */ true, hosts);
+    }
+
+    /** Returns whether a drain with {@code --if-safe} is accepted. */
+    private static boolean drain(RegistryClient operator, boolean isDryRun, Registration... hosts) {
         var change = new InstanceChange(
                 Stream.of(hosts).map(Registration::id).toList(),
                 new InstanceChange.SetStatus(InstanceStatus.DRAINING, Optional.empty()),
-                new ChangeOptions(true, true, Optional.empty(), Set.of(), false));
-        return own.inventory().change(change, PATIENCE).isSafe();
+                new ChangeOptions(isDryRun, true, Optional.empty(), Set.of(), false));
+        return operator.inventory().change(change, PATIENCE).isSafe();
     }
 
     private static void assertRefused(HttpResponse<String> response, String cause) {

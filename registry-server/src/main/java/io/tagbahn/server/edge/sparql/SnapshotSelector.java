@@ -146,7 +146,11 @@ final class SnapshotSelector {
     private static SparqlSelector bind(SparqlSelector query, SelectionService.Request request) {
         SparqlSelector selector = request.withTies() ? query.withTies() : query;
         for (Map.Entry<String, String> value : request.values().entrySet()) {
-            selector = selector.withTurtle(value.getKey(), value.getValue());
+            try {
+                selector = selector.withTurtle(value.getKey(), value.getValue());
+            } catch (InvalidArgument e) {
+                throw new InvalidArgument("values." + value.getKey(), e.reason());
+            }
         }
         return selector.requireComplete();
     }
