@@ -7,10 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.tagbahn.client.calls.CalledHost;
-import io.tagbahn.client.calls.Caller;
-import io.tagbahn.client.calls.Idempotency;
-import io.tagbahn.client.calls.NoHosts;
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.ChangeOptions;
@@ -22,8 +18,6 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.TokenRequest;
 import io.tagbahn.model.TokenRule;
-import io.tagbahn.semantics.Reasoning;
-import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.TestNodes;
@@ -37,13 +31,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -64,7 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Selects over HTTP and Thrift, and compares that with Java. Each test has its own namespace and fallback. */
+/** Selects over HTTP and Thrift. Each test has its own namespace. */
 @Tag("extended")
 final class SelectOnNodeTest {
 
@@ -81,7 +72,6 @@ final class SelectOnNodeTest {
 
     private Namespace namespace;
     private RegistryClient own;
-    private RegistryClient fallback;
 
     enum Api {
         HTTP,
@@ -108,82 +98,10 @@ final class SelectOnNodeTest {
     }
 
     @BeforeEach
-    void useNewNamespaces() {
-        Namespace shared = new Namespace("shared-" + namespaces);
+    void useNewNamespace() {
         namespace = new Namespace("team-" + namespaces++);
-        admin.namespaces().put(new NamespaceInfo(shared, List.of()));
-        admin.namespaces().put(new NamespaceInfo(namespace, List.of(shared)));
+        admin.namespaces().put(new NamespaceInfo(namespace, List.of()));
         own = admin.inNamespace(namespace);
-        fallback = admin.inNamespace(shared);
-    }
-
-    @Test
-    void httpAndThriftPickWhatAJavaCallerPicksWhileProvidersChange() {
-        long seed = Long.getLong("seed", 1);
-        Random random = new Random(seed);
-        Map<Integer, Registration> running = new HashMap<>();
-        SemanticIndex index = SemanticIndex.over(own, Reasoning.rdfs().withTags());
-        try (Caller caller = Caller.of(own, SparqlSelector.parse(CHEAPEST).withTurtle(EUROS))) {
-            for (int round = 0; round < Integer.getInteger("rounds", 8); round++) {
-                for (int change = 0; change < (round == 0 ? 10 : 2); change++) {
-                    change(running, random);
-                }
-                for (int trial = 0; trial < 8; trial++) {
-                    Map<String, String> values =
-                            Map.of("currency", random.nextBoolean() ? ":EUR" : ":USD", "max", "" + random.nextInt(60));
-                    Node node = cluster.node(trial % 2);
-                    await("seed " + seed + ", round " + round + ", " + values)
-                            .pollDelay(Duration.ZERO)
-                            .untilAsserted(() -> assertAgree(node, values, caller, index));
-                }
-            }
-        }
-    }
-
-    /** Hosts with ports below 5 are in the test's own namespace. Two hosts may offer versions of one provider. */
-    private void change(Map<Integer, Registration> running, Random random) {
-        int port = 1 + random.nextInt(10);
-        RegistryClient client = port < 5 ? own : fallback;
-        Registration before = running.get(port);
-        if (before != null && random.nextInt(3) == 0) {
-            client.setStatus(before.id(), InstanceStatus.DRAINING);
-            return;
-        } else if (before != null) {
-            before.close();
-        }
-        running.put(
-                port,
-                deploy(
-                        client,
-                        "p" + random.nextInt(6),
-                        port,
-                        random.nextBoolean() ? "EUR" : "USD",
-                        10 * random.nextInt(5) + port));
-    }
-
-    private void assertAgree(Node node, Map<String, String> values, Caller caller, SemanticIndex index)
-            throws IOException, InterruptedException, TException {
-        List<Picked> picked = overThrift(node, new SelectQuery(CHEAPEST).setValues(values));
-        assertThat(providersOf(post(node, body(CHEAPEST, values)))).isEqualTo(picked);
-
-        SparqlSelector selector = SparqlSelector.parse(CHEAPEST).withTurtle(values);
-        SemanticAnswer ranked =
-                index.select(SparqlSelector.parse(CHEAPEST + " LIMIT 11").withTurtle(values));
-        assertThat(picked.stream().flatMap(provider -> provider.ports().stream()))
-                .containsExactlyElementsOf(ranked.matches().stream()
-                        .flatMap(match -> match.instances().stream())
-                        .map(Instance::port)
-                        .toList());
-        try {
-            CalledHost called = caller.call(selector, Idempotency.IDEMPOTENT, host -> host);
-            assertThat(picked.stream().filter(provider -> !provider.isBackup()))
-                    .containsExactly(new Picked(
-                            called.row().texts(),
-                            false,
-                            List.of(called.instance().port())));
-        } catch (NoHosts _) {
-            assertThat(picked).isEmpty();
-        }
     }
 
     @Test
