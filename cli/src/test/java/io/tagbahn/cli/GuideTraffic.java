@@ -71,8 +71,6 @@ final class GuideTraffic implements PageExamples.Observer, AutoCloseable {
                 // Imaginary hosts move to this machine. The port is written once in full, so that it is replaced.
                 .replaceAll("10\\.0\\.0\\.([^:\\s]+):8080", "127.0.0.$1:9008")
                 .concat("127.0.0.1:9008")
-                // The guide to taxonomies says to pass this option when a concept leaves a parent that a query uses.
-                .replaceAll("is-a: billing/.*\\n.*--if-safe", "$0 --ignore-caller " + TestingCheckout.NAME)
                 // The test stops the guide's processes itself, after the checkout.
                 .replace("kill $(jobs -p)", "true");
         String registered = REGISTER.matcher(prepared)
