@@ -21,14 +21,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
- * Measures what one changed description costs a caller, for {@link InferenceBench}. A selected provider changes its fee, and the
+ * Measures what one changed description costs a caller or a node, for {@link InferenceBench}. A selected provider changes its fee, and the
  * next change waits until the caller has selected the new version. Each caller has a namespace of its own, so that it is idle
  * while another one is measured.
  */
 final class DescriptionChanges {
 
     /** In the order in which they run. DBpedia's ontology comes last, because it stays in the registry. */
-    static final List<String> ROWS = List.of("rdfs", "rules", "heap", "dbpedia");
+    static final List<String> ROWS = List.of("rdfs", "rules", "node", "heap", "dbpedia");
 
     private static final int FEW = 1_000;
     private static final int MANY = 10_000;
@@ -38,19 +38,21 @@ final class DescriptionChanges {
     private static final Duration SAMPLE = Duration.ofMillis(1_500);
     private static final String TEN_STATEMENTS = InferenceBench.PREFIX + """
             :pay-%1$s a :card ; :settlementDays %2$s ; :accepts :%3$s, :USD ;
-                :offers [ :currency :%3$s ; :fee 0.%4$s1 ], [ :currency :USD ; :fee 0.40 ] .
+                :offers [ :currency :%3$s ; :fee %4$s ], [ :currency :USD ; :fee 0.40 ] .
             """;
 
     private final RegistryClient client;
     private final String address;
+    private final NodeSelections node;
     private final Path launcher;
     private final Optional<Path> other;
     private final Map<String, Fleet> fleets = new HashMap<>();
     private final AtomicInteger versions = new AtomicInteger();
 
-    DescriptionChanges(RegistryClient client, String address, Path launcher, Optional<Path> other) {
+    DescriptionChanges(RegistryClient client, String address, NodeSelections node, Path launcher, Optional<Path> other) {
         this.client = client;
         this.address = address;
+        this.node = node;
         this.launcher = launcher;
         this.other = other;
     }
@@ -61,6 +63,7 @@ final class DescriptionChanges {
                 System.out.println(row + ":");
                 switch (row) {
                     case "heap" -> measureHeap();
+                    case "node" -> compareNode();
                     case "dbpedia" -> {
                         client.ontologies()
                                 .put(new OntologyFile(
@@ -84,7 +87,41 @@ final class DescriptionChanges {
         return fleets.computeIfAbsent(namespace, first -> new Fleet(namespace, size));
     }
 
-    private record Variant(String name, Fleet fleet, MeasuredCaller caller) {
+    /** A process that selects among the providers. */
+    interface Follower {
+
+        /** Waits until it selects a provider whose IRI contains this text. */
+        void awaitProvider(String iri) throws IOException;
+
+        double cpuMillis();
+    }
+
+    /** The node's time includes the registration and every request that waits for the new version. */
+    private record FollowingNode(NodeSelections node, Fleet fleet) implements Follower {
+
+        /** The limit is what the caller's query selects. A node shows no versions, so the fee stands for one. */
+        private static final String QUERY =
+                MeasuredCaller.QUERY.replace("SELECT ?provider", "SELECT ?provider ?fee") + "LIMIT " + MeasuredCaller.SELECTED;
+
+        @Override
+        public void awaitProvider(String iri) {
+            String fee = "\"fee\":\"" + fleet.lastFee + "\"";
+            MeasuredCaller.await(() -> node.overHttp(fleet.namespace, QUERY, Map.of()), json -> json.contains(fee));
+        }
+
+        @Override
+        public double cpuMillis() {
+            return node.cpuMillis();
+        }
+    }
+
+    private record Variant<F extends Follower>(String name, Fleet fleet, F caller) {
+
+        Variant<F> warmUp() throws IOException {
+            System.out.print("warm-up, ");
+            cpuMillisPerChange(WARM_UP);
+            return this;
+        }
 
         /** Makes at least one change, and returns the caller's CPU time for each. */
         double cpuMillisPerChange(Duration time) throws IOException {
@@ -100,16 +137,30 @@ final class DescriptionChanges {
         }
     }
 
-    private Variant warmUp(String name, Fleet fleet, Path build, String row) throws IOException {
-        Variant variant = new Variant(name, fleet, new MeasuredCaller(build, address, fleet.namespace, row));
-        System.out.print("warm-up, ");
-        variant.cpuMillisPerChange(WARM_UP);
-        return variant;
+    private Variant<MeasuredCaller> warmUp(String name, Fleet fleet, Path build, String row) throws IOException {
+        return new Variant<>(name, fleet, new MeasuredCaller(build, address, fleet.namespace, row)).warmUp();
+    }
+
+    private void compareNode() throws IOException {
+        Fleet fleet = fleet("node", MANY);
+        FollowingNode following = new FollowingNode(node, fleet);
+        following.awaitProvider(fleet.change(0));
+        Variant<FollowingNode> onNode = new Variant<>("the node", fleet, following).warmUp();
+        Variant<MeasuredCaller> inJava = warmUp("a Java caller", fleet("many", MANY), launcher, "rdfs");
+        try {
+            double[][] ratios = new double[1][InferenceBench.PAIRS];
+            for (int pair = 0; pair < InferenceBench.PAIRS; pair++) {
+                ratios[0][pair] = onNode.cpuMillisPerChange(SAMPLE) / inJava.cpuMillisPerChange(SAMPLE);
+            }
+            InferenceBench.printRatios(List.of("the node's CPU per change, against a Java caller"), ratios);
+        } finally {
+            inJava.caller().close();
+        }
     }
 
     private void compareChanges(String row) throws IOException {
-        List<Variant> baselines = new ArrayList<>();
-        Variant many = warmUp(MANY + " descriptions", fleet("many", MANY), launcher, row);
+        List<Variant<MeasuredCaller>> baselines = new ArrayList<>();
+        Variant<MeasuredCaller> many = warmUp(MANY + " descriptions", fleet("many", MANY), launcher, row);
         try {
             baselines.add(warmUp(FEW + " descriptions", fleet("few", FEW), launcher, row));
             if (other.isPresent()) {
@@ -173,6 +224,7 @@ final class DescriptionChanges {
     private final class Fleet {
         private final String namespace;
         private final RegistryClient registry;
+        private volatile String lastFee = "";
 
         Fleet(String namespace, int size) {
             client.namespaces().put(new NamespaceInfo(new Namespace(namespace), List.of()));
@@ -184,11 +236,13 @@ final class DescriptionChanges {
         /** Registers a provider with a new fee, and returns the IRI of that version. */
         String change(int provider) {
             boolean isSelected = provider < MeasuredCaller.SELECTED;
+            String fee = "0." + versions.incrementAndGet() + "1";
+            lastFee = fee;
             String turtle = TEN_STATEMENTS.formatted(
                     provider,
                     isSelected ? 1 : 3 + provider % 20,
                     isSelected ? "CHF" : "EUR",
-                    versions.incrementAndGet());
+                    fee);
             Description description = Description.read("provider.ttl", turtle.getBytes(StandardCharsets.UTF_8));
             InferenceBench.register(registry, 1 + provider, description.tags());
             return description.provider().value();

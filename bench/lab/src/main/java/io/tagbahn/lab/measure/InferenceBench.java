@@ -29,6 +29,8 @@ import java.io.StringReader;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.lang.ref.Reference;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,9 +72,10 @@ import org.apache.jena.vocabulary.RDF;
  *                                                     after 100,000 values
  * bench/run InferenceBench LAUNCHER amounts           calls that each bring a value, paired five times with bare ARQ, with
  *                                                     providers that do not change, and with fewer other providers
+ * bench/run InferenceBench LAUNCHER amounts node      a node's selections with new values, paired five times with bare ARQ
  * bench/run InferenceBench LAUNCHER changes ROWS [OTHER]
  *                                                     one changed description among 10,000, paired five times with 1,000 and with the
- *                                                     client of another distribution; ROWS are any of rdfs,rules,heap,dbpedia
+ *                                                     client of another distribution; ROWS are any of rdfs,rules,node,heap,dbpedia
  * </pre>
  *
  * <p>{@code lookups} must use only the API of release 0.2.0, because {@code --against} runs it with the jars of each distribution.
@@ -141,32 +144,36 @@ public final class InferenceBench {
         }
         if (!isMeasurement(args)) {
             System.err.println(
-                    "usage: bench/run InferenceBench LAUNCHER lookups|fifty|hierarchies|selectors|values|amounts|first [LAUNCHER]|--against LAUNCHER"
-                            + "|changes rdfs,rules,heap,dbpedia [LAUNCHER]");
+                    "usage: bench/run InferenceBench LAUNCHER lookups|fifty|hierarchies|selectors|values|amounts [node]|first [LAUNCHER]|--against LAUNCHER"
+                            + "|changes rdfs,rules,node,heap,dbpedia [LAUNCHER]");
             System.exit(2);
         }
+        int httpPort = freePort();
         Process node = new ProcessBuilder(
                         args[0],
                         "serve",
                         "--listen=127.0.0.1:0",
                         "--set=cluster.listen=127.0.0.1:0",
-                        "--set=http.listen=off",
+                        "--set=http.listen=127.0.0.1:" + httpPort,
+                        // The node must read each change on its own, as a caller does.
+                        "--set=sparql.copy-age=" + (args[1].equals("changes") ? "1ms" : "2s"),
                         "--set=lease.checkpoint=false",
                         "--data-dir=" + Files.createTempDirectory("tagbahn-inference"))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try {
             String address = firstLine(node).replace("ready ", "");
-            try (RegistryClient client = connect(address)) {
+            try (RegistryClient client = connect(address);
+                    var selections = new NodeSelections(node.toHandle(), HostPort.parse(address), httpPort)) {
                 InferenceBench bench = new InferenceBench(node, address, client);
                 boolean withDescriptions = args.length == 3 && args[1].equals("first");
                 switch (withDescriptions ? "descriptions" : args[1]) {
-                    case "changes" -> bench.measureChanges(args);
+                    case "changes" -> bench.measureChanges(args, selections);
                     case "descriptions" -> bench.measureDescriptions(Path.of(args[0]), Path.of(args[2]));
                     case "first" -> bench.measureFirstAnswer();
                     case "hierarchies" -> new HierarchyCosts(client, address).run();
                     case "values" -> bench.measureValues();
-                    case "amounts" -> bench.measureAmounts();
+                    case "amounts" -> bench.measureAmounts(Optional.of(selections).filter(_ -> args.length == 3));
                     case "selectors" -> bench.measureSelectors();
                     case "fifty" -> bench.measureFiftyAtOnce();
                     default -> bench.measureLookups();
@@ -177,12 +184,19 @@ public final class InferenceBench {
         }
     }
 
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
     private static boolean isMeasurement(String[] args) {
         if (args.length < 2 || !isLauncher(args[0])) {
             return false;
         }
         return switch (args[1]) {
-            case "lookups", "fifty", "hierarchies", "selectors", "values", "amounts" -> args.length == 2;
+            case "lookups", "fifty", "hierarchies", "selectors", "values" -> args.length == 2;
+            case "amounts" -> args.length == 2 || (args.length == 3 && args[2].equals("node"));
             case "first" -> args.length == 2 || (args.length == 3 && isLauncher(args[2]));
             case "changes" ->
                 (args.length == 3 || (args.length == 4 && isLauncher(args[3])))
@@ -314,15 +328,16 @@ public final class InferenceBench {
         SelectorComparison.run(() -> connect(address));
     }
 
-    private void measureChanges(String[] args) throws IOException {
+    private void measureChanges(String[] args, NodeSelections selections) throws IOException {
         registerPayments();
         Optional<Path> other = Stream.of(args).skip(3).map(Path::of).findFirst();
-        new DescriptionChanges(client, address, Path.of(args[0]), other).run(List.of(args[2].split(",", -1)));
+        new DescriptionChanges(client, address, selections, Path.of(args[0]), other).run(List.of(args[2].split(",", -1)));
     }
 
-    private void measureAmounts() {
+    private void measureAmounts(Optional<NodeSelections> selections) {
         registerPayments();
-        new ValueCosts(client, address).run();
+        ValueCosts costs = new ValueCosts(client, address);
+        selections.ifPresentOrElse(costs::runOnNode, costs::run);
     }
 
     private void measureValues() {

@@ -18,17 +18,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** A JVM that does nothing but follow one query, so that all of its CPU time counts. It uses only the API of release 0.4.0. */
-final class MeasuredCaller implements AutoCloseable {
+final class MeasuredCaller implements DescriptionChanges.Follower, AutoCloseable {
 
     /** The number of providers that either query selects, however many there are. */
     static final int SELECTED = 20;
 
     private static final String HEAP = "heap";
     private static final long POLL_NANOS = Duration.ofMillis(2).toNanos();
-    private static final String QUERY = "PREFIX : <" + InferenceBench.SHOP + ">\n" + """
+    static final String QUERY = "PREFIX : <" + InferenceBench.SHOP + ">\n" + """
             SELECT ?provider WHERE {
               ?offer :currency :CHF ; :fee ?fee . ?provider :offers ?offer ; a :payment ; :settlementDays ?days .
               FILTER (?days <= 2)
@@ -48,13 +49,14 @@ final class MeasuredCaller implements AutoCloseable {
         awaitProvider(InferenceBench.SHOP);
     }
 
-    /** Waits until the caller selects a provider whose IRI contains this text. */
-    void awaitProvider(String iri) throws IOException {
+    @Override
+    public void awaitProvider(String iri) throws IOException {
         requests.println(iri);
         InferenceBench.firstLine(process);
     }
 
-    double cpuMillis() {
+    @Override
+    public double cpuMillis() {
         return InferenceBench.cpuMillis(process.toHandle());
     }
 
@@ -83,7 +85,8 @@ final class MeasuredCaller implements AutoCloseable {
                 if (line.equals(HEAP)) {
                     ManagementFactory.getMemoryMXBean().gc();
                 } else {
-                    await(() -> hasRules ? copy.discover(concept) : copy.select(selector), line);
+                    String iri = line;
+                    await(() -> hasRules ? copy.discover(concept) : copy.select(selector), answer -> selects(answer, iri));
                 }
                 System.out.println(Runtime.getRuntime().totalMemory()
                         - Runtime.getRuntime().freeMemory());
@@ -91,12 +94,13 @@ final class MeasuredCaller implements AutoCloseable {
         }
     }
 
-    private static void await(Supplier<SemanticAnswer> query, String iri) {
+    /** Repeats a query until it has the expected answer. */
+    static <T> void await(Supplier<T> query, Predicate<T> isExpected) {
         long beganNanos = System.nanoTime();
-        for (SemanticAnswer answer = query.get(); !selects(answer, iri); answer = query.get()) {
+        for (T answer = query.get(); !isExpected.test(answer); answer = query.get()) {
             long waitedNanos = System.nanoTime() - beganNanos;
             if (waitedNanos > InferenceBench.PATIENCE.toNanos()) {
-                throw new IllegalStateException("expected " + SELECTED + " providers with " + iri + ", got " + answer);
+                throw new IllegalStateException("the change is not in the answer: " + answer);
             }
             LockSupport.parkNanos(POLL_NANOS + waitedNanos / 8); // a long wait must not add CPU time
         }

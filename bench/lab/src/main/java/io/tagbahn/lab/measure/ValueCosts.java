@@ -5,16 +5,20 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.calls.Caller;
 import io.tagbahn.client.calls.Idempotency;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
+import java.io.ByteArrayOutputStream;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +27,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.DoubleSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.query.Query;
@@ -30,8 +35,9 @@ import org.apache.jena.query.QueryFactory;
 import org.apache.jena.rdf.model.ModelFactory;
 import org.apache.jena.sparql.exec.QueryExec;
 import org.apache.jena.sparql.expr.NodeValue;
+import tools.jackson.core.JsonGenerator;
 
-/** Measures calls that each bring a value, for {@link InferenceBench}. They send nothing, so no I/O hides the cost of selecting. */
+/** Measures calls that each bring a value, for {@link InferenceBench}. A caller sends nothing, so no I/O hides the cost of selecting. */
 final class ValueCosts {
 
     private static final String DESCRIPTION = InferenceBench.PREFIX + """
@@ -44,6 +50,9 @@ final class ValueCosts {
     private static final int CUSTOMERS = 500;
     private static final int CUSTOMERS_PER_PROVIDER = 20;
     private static final int WARM_UP_PAIRS = 8;
+    private static final int NODE_WARM_UP_PAIRS = 8;
+    private static final int NODE_REQUESTS = 1_000;
+    private static final int BACKUPS = 10;
     private static final int PAIR_MILLIS = 700;
     private static final int CALLS = 20_000;
     private static final int REPEATED_VALUES = 50;
@@ -56,6 +65,10 @@ final class ValueCosts {
         FILTER("a new value in a filter", "FILTER (?amount <= ?max) } ORDER BY ?fee"),
         PATTERN("a new value in a pattern", "} ORDER BY ?fee"),
         ORDER("a new value in ORDER BY", "} ORDER BY (?fee * ?amount + ?max * 10)"),
+        BIND(
+                "a new value in BIND, with OPTIONAL",
+                "OPTIONAL { ?provider :serves ?someone } BIND (IF(?amount <= ?max && BOUND(?someone), ?fee, ?fee + 1000) AS ?price)"
+                        + " } ORDER BY ?price"),
         REPEATED("a repeated value", FILTER.ending);
 
         final String title;
@@ -67,12 +80,12 @@ final class ValueCosts {
         }
 
         /** The customer comes first, which is the best order for ARQ. */
-        String query() {
+        String query(int limit) {
             return "PREFIX : <" + InferenceBench.SHOP + ">\n"
                     + "SELECT ?provider { ?provider " + (this == PATTERN ? ":serves ?customer ; " : "")
                     + "a :payment ; :offers [ :currency ?currency ; :fee ?fee ; :upTo "
                     + (this == PATTERN ? "[]" : "?max") + " ] "
-                    + ending + " LIMIT 1";
+                    + ending + " LIMIT " + limit;
         }
 
         String variable() {
@@ -134,6 +147,111 @@ final class ValueCosts {
         }
     }
 
+    /** Compares the whole CPU time of a node with that of bare ARQ, which has no socket, and whose collector does not count. */
+    void runOnNode(NodeSelections node) {
+        List<NodePairs> rows = Stream.of(Use.FILTER, Use.PATTERN, Use.ORDER, Use.BIND)
+                .map(use -> new NodePairs(new Shop(use, 100, 0), node))
+                .toList();
+        double[][] ratios = new double[2 * rows.size()][InferenceBench.PAIRS];
+        for (int pair = -NODE_WARM_UP_PAIRS; pair < InferenceBench.PAIRS; pair++) {
+            for (int row = 0; row < rows.size(); row++) {
+                NodeRound millis = rows.get(row).next();
+                System.out.printf(
+                        "%s%s: %.0f microseconds of CPU over HTTP, %.0f over Thrift, and %.0f for bare ARQ%n",
+                        pair < 0 ? "warm-up, " : "",
+                        rows.get(row).shop.title(), millis.http() * 1e3, millis.thrift() * 1e3, millis.bare() * 1e3);
+                if (pair >= 0) {
+                    ratios[2 * row][pair] = millis.http() / millis.bare();
+                    ratios[2 * row + 1][pair] = millis.thrift() / millis.bare();
+                }
+            }
+        }
+        InferenceBench.printRatios(
+                rows.stream()
+                        .flatMap(row -> Stream.of(" over HTTP", " over Thrift").map(row.shop.title()::concat))
+                        .toList(),
+                ratios);
+        rows.forEach(row -> row.shop.close());
+    }
+
+    private record NodeRound(double http, double thrift, double bare) {}
+
+    /** Checks that bare ARQ writes the node's JSON, with its backups, apart from the age of the snapshot. */
+    private static final class NodePairs {
+        private final Shop shop;
+        private final NodeSelections node;
+        private final BareArq arq;
+        private final Map<String, Instance> hosts;
+        private int used;
+
+        NodePairs(Shop shop, NodeSelections node) {
+            this.shop = shop;
+            this.node = node;
+            this.arq = new BareArq(shop, 1 + BACKUPS);
+            this.hosts = shop.client.discover("provider").instances().stream()
+                    .collect(Collectors.toMap(host -> InferenceBench.SHOP + "pay-" + (host.port() - 1), host -> host));
+        }
+
+        NodeRound next() {
+            String query = shop.use.query(1);
+            String[] answered = new String[NODE_REQUESTS];
+            String[] written = new String[NODE_REQUESTS];
+            String[] first = new String[NODE_REQUESTS];
+            int forThrift = used + NODE_REQUESTS;
+            NodeRound millis = new NodeRound(
+                    node.cpuMillisPerRun(
+                            NODE_REQUESTS, i -> answered[i] = node.overHttp(shop.namespace, query, values(used + i))),
+                    node.cpuMillisPerRun(
+                            NODE_REQUESTS,
+                            i -> first[i] = node.overThrift(shop.namespace, query, values(forThrift + i))
+                                    .getProviders().getFirst().getRow().get("provider")),
+                    SelectorComparison.cpuMillisPerRun(NODE_REQUESTS, i -> written[i] = json(arq.select(used + i))));
+            for (int i = 0; i < NODE_REQUESTS; i++) {
+                if (!answered[i].replaceFirst("\\d+}\\s*$", "0}").equals(written[i])) {
+                    throw new IllegalStateException("ARQ writes " + written[i] + ", and the node " + answered[i]);
+                } else if (!first[i].endsWith("#pay-" + shop.call(forThrift + i))) {
+                    throw new IllegalStateException("over Thrift, the node selects " + first[i] + ", unlike a caller");
+                }
+            }
+            used += 2 * NODE_REQUESTS;
+            return millis;
+        }
+
+        private Map<String, String> values(int call) {
+            Object value = shop.use.value(call);
+            return Map.of(
+                    "currency", ":EUR",
+                    shop.use.variable(), value instanceof Iri iri ? "<" + iri.value() + ">" : value.toString());
+        }
+
+        private String json(List<String> providers) {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            try (JsonGenerator json = NodeSelections.generator(bytes)) {
+                json.writeStartObject().writeArrayPropertyStart("providers");
+                for (int rank = 0; rank < providers.size(); rank++) {
+                    Instance host = Objects.requireNonNull(hosts.get(providers.get(rank)));
+                    json.writeStartObject().writeObjectPropertyStart("row");
+                    json.writeStringProperty("provider", providers.get(rank)).writeEndObject();
+                    json.writeBooleanProperty("backup", rank > 0).writeArrayPropertyStart("instances");
+                    json.writeStartObject()
+                            .writeStringProperty("id", host.id().value())
+                            .writeStringProperty("service", host.serviceName().value())
+                            .writeStringProperty("namespace", shop.namespace)
+                            .writeStringProperty("host", host.host().toString())
+                            .writeNumberProperty("port", host.port())
+                            .writeNumberProperty("weight", host.weight())
+                            .writeStringProperty("status", host.status().name())
+                            .writeEndObject();
+                    json.writeEndArray().writeEndObject();
+                }
+                json.writeEndArray().writeArrayPropertyStart("diagnostics").writeEndArray();
+                json.writeBooleanProperty("degraded", false);
+                json.writeNumberProperty("ageMillis", 0).writeEndObject();
+            }
+            return bytes.toString(StandardCharsets.UTF_8);
+        }
+    }
+
     private static void compare(String name, int warmUpPairs, DoubleSupplier measured, DoubleSupplier baseline) {
         double[][] ratios = new double[1][InferenceBench.PAIRS];
         for (int pair = -warmUpPairs; pair < InferenceBench.PAIRS; pair++) {
@@ -167,23 +285,16 @@ final class ValueCosts {
 
     private record Pair(double caller, double bare) {}
 
-    /** Gives a caller and bare ARQ the same values. ARQ has parsed its query, and is given the one conclusion instead of a reasoner. */
+    /** Gives a caller and bare ARQ the same values. */
     private static final class ArqPairs {
         private final Shop shop;
-        private final Graph graph;
-        private final Query query;
+        private final BareArq arq;
         private int used;
         private int count = 100;
 
         ArqPairs(Shop shop) {
             this.shop = shop;
-            String turtle = IntStream.range(0, shop.payments)
-                    .mapToObj(i -> shop.description(i, ":card, :payment", i))
-                    .collect(Collectors.joining());
-            this.graph = ModelFactory.createDefaultModel()
-                    .read(new StringReader(turtle), InferenceBench.SHOP, "TTL")
-                    .getGraph();
-            this.query = QueryFactory.create(shop.use.query());
+            this.arq = new BareArq(shop, 1);
         }
 
         Pair next() {
@@ -191,7 +302,7 @@ final class ValueCosts {
             int[] called = new int[count];
             Pair millis = new Pair(
                     SelectorComparison.cpuMillisPerRun(count, i -> called[i] = shop.call(used + i)),
-                    SelectorComparison.cpuMillisPerRun(count, i -> selected[i] = select(used + i)));
+                    SelectorComparison.cpuMillisPerRun(count, i -> selected[i] = arq.select(used + i).getFirst()));
             for (int i = 0; i < count; i++) {
                 if (!selected[i].endsWith("#pay-" + called[i])) {
                     throw new IllegalStateException("ARQ selects " + selected[i] + ", and the caller pay-" + called[i]);
@@ -201,8 +312,26 @@ final class ValueCosts {
             count = (int) Math.max(20, PAIR_MILLIS / (millis.caller() + millis.bare()));
             return millis;
         }
+    }
 
-        private String select(int call) {
+    /** Has parsed its query, and is given the one conclusion instead of a reasoner. */
+    private static final class BareArq {
+        private final Shop shop;
+        private final Graph graph;
+        private final Query query;
+
+        BareArq(Shop shop, int limit) {
+            this.shop = shop;
+            String turtle = IntStream.range(0, shop.payments)
+                    .mapToObj(i -> shop.description(i, ":card, :payment", i))
+                    .collect(Collectors.joining());
+            this.graph = ModelFactory.createDefaultModel()
+                    .read(new StringReader(turtle), InferenceBench.SHOP, "TTL")
+                    .getGraph();
+            this.query = QueryFactory.create(shop.use.query(limit));
+        }
+
+        List<String> select(int call) {
             Object value = shop.use.value(call);
             try (QueryExec execution = QueryExec.graph(graph)
                     .query(query)
@@ -213,7 +342,7 @@ final class ValueCosts {
                                     ? NodeFactory.createURI(iri.value())
                                     : NodeValue.makeInteger((Integer) value).asNode())
                     .build()) {
-                return execution.select().next().get("provider").getURI();
+                return execution.select().stream().map(row -> row.get("provider").getURI()).toList();
             }
         }
     }
@@ -244,6 +373,7 @@ final class ValueCosts {
     private final class Shop implements AutoCloseable {
         private final Use use;
         private final int payments;
+        private final String namespace;
         private final RegistryClient client;
         private final SparqlSelector cheapest;
         private final Caller caller;
@@ -252,13 +382,13 @@ final class ValueCosts {
         Shop(Use use, int payments, int others) {
             this.use = use;
             this.payments = payments;
-            String namespace = "shop-" + shops++;
+            this.namespace = "shop-" + shops++;
             admin.namespaces().put(new NamespaceInfo(new Namespace(namespace), List.of()));
             this.client = InferenceBench.connect(address, namespace);
             IntStream.range(0, payments + others)
                     .parallel()
                     .forEach(i -> describe(i, i < payments ? ":card" : ":shipping", i));
-            this.cheapest = SparqlSelector.parse(use.query()).with("currency", EURO);
+            this.cheapest = SparqlSelector.parse(use.query(1)).with("currency", EURO);
             this.caller = Caller.of(SemanticCopy.of(client, Reasoning.rdfs().withTags()), cheapest);
         }
 
