@@ -6,6 +6,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.internal.ranking.ProviderRanking;
 import io.tagbahn.semantics.internal.ranking.RankedProvider;
 import io.tagbahn.semantics.internal.selection.Providers;
+import java.util.Objects;
 
 /** What a selector has found in one namespace. */
 record Found(
@@ -15,8 +16,9 @@ record Found(
         Providers providers,
         ProviderRanking ranking) {
 
+    /** Hashes what a report contains. That excludes the diagnostics, which differ for each unknown IRI. */
     int selectionHash() {
-        return 31 * System.identityHashCode(state) + providers.selectionHash();
+        return Objects.hash(System.identityHashCode(state), providers.iris(), providers.ranks(), providers.groups());
     }
 
     Availability availability() {

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
  * Finds the reports that would add nothing to the record of callers, because a report costs more than its selection.
@@ -34,8 +35,14 @@ final class RecentReports {
 
     private record Sent(int outcomeHash, long atNanos) {}
 
+    private final Predicate<String> isProtected;
     private final Map<Query, Integer> separateRows = new HashMap<>();
     private final Map<Row, Sent> sent = new HashMap<>();
+
+    /** @param isProtected tests whether a change of the ontologies could remove a term, whose use must be reported */
+    RecentReports(Predicate<String> isProtected) {
+        this.isProtected = isProtected;
+    }
 
     /**
      * Runs a report unless its row has recently got the same one.
@@ -58,7 +65,7 @@ final class RecentReports {
         int outcomeHash = Objects.hash(
                 selectionHash,
                 selector.boundTerms().values().stream()
-                        .filter(Iri.class::isInstance)
+                        .filter(value -> value instanceof Iri iri && isProtected.test(iri.value()))
                         .toList());
         Row row = rowOf(query, selector.hashCode(), outcomeHash);
         if (!isRecent(row, outcomeHash, nowNanos)) {

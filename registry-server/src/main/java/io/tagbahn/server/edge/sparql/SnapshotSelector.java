@@ -49,6 +49,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /** Feeds the selection core with the SPARQL endpoint's snapshots. It blocks, so it runs on the endpoint's threads. */
 final class SnapshotSelector {
@@ -71,7 +72,7 @@ final class SnapshotSelector {
     private final InstantSource clock;
     private final Reasoning reasoning;
     private final SelectionReports reports;
-    private final RecentReports recent = new RecentReports();
+    private final RecentReports recent;
     private final Cache<String, Parsed> parsed = Caffeine.newBuilder()
             .executor(Runnable::run)
             .maximumWeight(PARSED_CHARS_MAX)
@@ -88,11 +89,13 @@ final class SnapshotSelector {
         this.ticker = ticker;
         this.clock = clock;
         this.reasoning = Reasoning.rdfs().withTags().withLimits(new ReasoningLimits(config.time(), Integer.MAX_VALUE));
+        Predicate<String> isInOntologies = iri -> services.guard().closure().mentions(iri);
+        this.recent = new RecentReports(isInOntologies);
         this.reports = new SelectionReports(
                 "registry " + reasoning.setup().fingerprint(),
                 Optional.of(reasoning.setup().ruleTerms()),
                 /* readsTags= */ true,
-                iri -> services.guard().closure().mentions(iri));
+                isInOntologies);
     }
 
     SelectionService.Result select(
