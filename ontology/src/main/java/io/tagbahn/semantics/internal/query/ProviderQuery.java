@@ -366,7 +366,7 @@ public final class ProviderQuery {
             Row row = new Row(
                     provider, steps.operandsOf(bound, StringValues::parse), columnsOf(bound, List.of(), term -> term));
             if (evaluator.calculate(row)) {
-                budget.retainRow();
+                budget.retainRow(bound.size() + steps.computed.size());
                 groups.add(evaluator.complete(groupOf(bound, byKey, StringValues::parse), row));
             }
         });
@@ -426,7 +426,7 @@ public final class ProviderQuery {
         });
         boolean isProviderComputed = terms.assigned.contains(PROVIDER.getName());
         graph.forEachRow(steps.stored, linksToProviders, values, budget, (provider, row) -> {
-            budget.retainRow();
+            budget.retainRow(row.size());
             Collected bucket =
                     addRow.apply(row, steps.operandCount() + order.variables().size() + columns.size());
             groupOf(row, bucket.groups, memory::keep)

@@ -141,7 +141,8 @@ public record Rejection(String condition, Map<String, List<String>> values) {
                 if (texts.size() > VALUES_MAX) {
                     texts.removeLast();
                 } else {
-                    budget.retainRow();
+                    budget.retainRow(1);
+ budget.retainBytes((long) Character.BYTES * text.length());
                 }
             }
         }

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,9 @@ final class RowStore {
     /** The least recently used queries are forgotten beyond this number. */
     private static final int QUERIES_MAX = 1_000;
 
+    /** They are also forgotten beyond this total length of their texts and values. */
+    private static final int KEY_CHARS_MAX = 2_000_000;
+
     private static final int RUNS_FACTOR = 4;
 
     /** Starting a query costs as much as filtering this many rows. Each unit of its work costs more than one row. */
@@ -36,7 +40,15 @@ final class RowStore {
     private static final int MEMORY_DIVISOR = 8;
 
     /** A query, the values on which its stored rows depend, the variables that index them, and their kind of view. */
-    private record Key(String text, Map<String, Term> fixed, List<String> indexed, boolean ofVersions) {}
+    private record Key(String text, Map<String, Term> fixed, List<String> indexed, boolean ofVersions) {
+
+        long chars() {
+            return text.length()
+                    + fixed.values().stream()
+                            .mapToLong(term -> term.ntriples().length())
+                            .sum();
+        }
+    }
 
     /** The limits of one attempt to store a query. */
     record Allowance(long steps, long rows, long bytes) {}
@@ -78,9 +90,10 @@ final class RowStore {
     private final long limitBytes;
 
     // This object's lock guards these, and the counts of each entry.
-    private final Map<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
+    private final SequencedMap<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
 
     private long uses;
+    private long keyChars;
 
     /** @param facts the memory that the reasoner holds, as a number of facts */
     RowStore(long facts, ReasoningLimits limits) {
@@ -114,10 +127,13 @@ final class RowStore {
 
     private synchronized Entry use(Key key) {
         long now = ++uses;
-        Entry entry = entries.computeIfAbsent(key, first -> new Entry(key.indexed, now));
+        Entry entry = entries.computeIfAbsent(key, _ -> {
+            keyChars += key.chars();
+            return new Entry(key.indexed, now);
+        });
         entry.lastUse = now;
-        if (entries.size() > QUERIES_MAX) {
-            entries.remove(entries.keySet().iterator().next());
+        while (entries.size() > QUERIES_MAX || (keyChars > KEY_CHARS_MAX && entries.size() > 1)) {
+            keyChars -= entries.pollFirstEntry().getKey().chars();
         }
         return entry;
     }

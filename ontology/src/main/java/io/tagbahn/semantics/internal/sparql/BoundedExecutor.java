@@ -176,7 +176,7 @@ final class BoundedExecutor extends OpExecutor {
             budget.step();
             Binding row = super.moveToNextBinding();
             if (use == Use.KEPT || (use == Use.GROUPED && isNewGroup(row))) {
-                budget.retainRow();
+                budget.retainRow(row.size());
             }
             return row;
         }

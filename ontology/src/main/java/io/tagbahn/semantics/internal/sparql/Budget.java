@@ -4,6 +4,7 @@ package io.tagbahn.semantics.internal.sparql;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
 import java.time.Duration;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.jena.query.ARQ;
@@ -36,7 +37,16 @@ public final class Budget {
 
     private static final int STEPS_PER_CHECK = 64;
 
+    // Estimates of memory. A value that was not computed is shared with the graph.
+    private static final int ROW_BYTES = 200;
+    private static final int SHARED_VALUE_BYTES = 32;
+    private static final int COMPUTED_VALUE_BYTES = 160;
+
+    /** Memory is reserved in steps of this size, and the first is free. */
+    private static final int RESERVATION_BYTES = 1 << 18;
+
     private final int rowsMax;
+    private final LongConsumer memory;
     private final LongSupplier ticker;
     private final Supplier<RegistryException> timeout;
     private final long endNanos;
@@ -52,6 +62,9 @@ public final class Budget {
     private long stepsMax = Long.MAX_VALUE;
     private long retainedRows;
     private long chars;
+    private long valuesSinceLastRow;
+    private long retainedBytes;
+    private long reservedBytes = RESERVATION_BYTES;
     private @Nullable RegistryException failure;
 
     /**
@@ -60,7 +73,14 @@ public final class Budget {
      * @param timeout creates the error for a query that reaches the time limit
      */
     public Budget(int rowsMax, LongSupplier ticker, Duration time, Supplier<RegistryException> timeout) {
+        this(rowsMax, _ -> {}, ticker, time, timeout);
+    }
+
+    /** @param memory reserves more bytes until the query ends, or throws a {@link RegistryException} */
+    public Budget(
+            int rowsMax, LongConsumer memory, LongSupplier ticker, Duration time, Supplier<RegistryException> timeout) {
         this.rowsMax = rowsMax;
+        this.memory = memory;
         this.ticker = ticker;
         this.timeout = timeout;
         this.endNanos = ticker.getAsLong() + time.toNanos();
@@ -73,6 +93,13 @@ public final class Budget {
     public Budget part(long steps) {
         Budget part = new Budget(
                 rowsMax,
+                bytes -> {
+                    try {
+                        memory.accept(bytes);
+                    } catch (RegistryException _) {
+                        throw new InvalidArgument("query", "takes too much memory");
+                    }
+                },
                 ticker,
                 Duration.ofNanos(nanosLeft() / 2),
                 () -> new InvalidArgument("query", "takes too long"));
@@ -178,15 +205,37 @@ public final class Budget {
         }
     }
 
-    /** Call for every row kept in memory. */
-    public void retainRow() {
+    /** Call for every row kept in memory, with its number of values. */
+    public void retainRow(int width) {
         step();
+        retainBytes(ROW_BYTES
+                + (long) SHARED_VALUE_BYTES * width
+                + COMPUTED_VALUE_BYTES * Math.min(width, valuesSinceLastRow));
+        valuesSinceLastRow = 0;
         if (++retainedRows > rowsMax) {
             throw fail(new InvalidArgument(
                     "query",
                     "needs more than " + rowsMax
                             + " rows in memory to sort, group, join or deduplicate;"
                             + " narrow the input of these operations"));
+        }
+    }
+
+    /** Call before allocating memory that the query keeps until it ends. */
+    public void retainBytes(long bytes) {
+        retainedBytes += bytes;
+        reserve(0);
+    }
+
+    private void reserve(long temporaryChars) {
+        long missing = retainedBytes + Character.BYTES * (chars + temporaryChars) - reservedBytes;
+        if (missing > 0) {
+            try {
+                memory.accept(missing + RESERVATION_BYTES);
+            } catch (RegistryException e) {
+                throw fail(e);
+            }
+            reservedBytes += missing + RESERVATION_BYTES;
         }
     }
 
@@ -208,6 +257,7 @@ public final class Budget {
     /** Call for a value that may stay in memory until the query ends. */
     void retainChars(long length) {
         chars += length;
+        valuesSinceLastRow++;
         checkTotal(0);
     }
 
@@ -217,6 +267,7 @@ public final class Budget {
             throw fail(
                     new InvalidArgument("query", "computes values of more than " + CHARS_MAX + " characters in total"));
         }
+        reserve(length);
     }
 
     /** Returns the exception that ends the row if rows are isolated, and otherwise the query. */

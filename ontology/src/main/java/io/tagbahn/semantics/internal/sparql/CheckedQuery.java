@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.sparql;
 
+import java.util.stream.Collectors;
+import io.tagbahn.text.Causes;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.internal.syntax.BaseIri;
 import java.util.Set;
@@ -175,5 +177,21 @@ public final class CheckedQuery {
                 }
             }
         }
+    }
+
+    /**
+     * Returns the error for a run in which Jena has failed. Its messages quote their input, so they are left out if
+     * that may be a bound value.
+     */
+    public static InvalidArgument failedWith(Set<String> boundVariables, Throwable cause) {
+        return new InvalidArgument(
+                "query",
+                boundVariables.isEmpty()
+                        ? "Jena failed: " + Causes.describe(cause)
+                        : "Jena failed with " + cause.getClass().getSimpleName()
+                                + "; check the bound values, such as a pattern for REGEX: "
+                                + boundVariables.stream()
+                                        .map(name -> name.replaceFirst("^[?$]?", "?"))
+                                        .collect(Collectors.joining(", ")));
     }
 }

@@ -42,7 +42,9 @@ final class BoundedBytes extends OutputStream {
                     "query", "result exceeds " + bytesMax + " bytes; narrow the query or page with LIMIT and OFFSET"));
         }
         if (size + count > bytes.length) {
-            bytes = Arrays.copyOf(bytes, (int) Math.min(bytesMax, Math.max(2L * bytes.length, (long) size + count)));
+            int length = (int) Math.min(bytesMax, Math.max(2L * bytes.length, (long) size + count));
+            budget.retainBytes(length - bytes.length);
+            bytes = Arrays.copyOf(bytes, length);
         }
     }
 

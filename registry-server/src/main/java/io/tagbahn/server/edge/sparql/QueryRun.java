@@ -190,7 +190,7 @@ final class QueryRun {
                     for (Var variable : variables) {
                         Node resource = row.get(variable);
                         if (resource != null && resources.add(resource)) {
-                            budget.retainRow();
+                            budget.retainRow(3);
                         }
                     }
                 }

@@ -172,7 +172,7 @@ final class RegistryGraph extends GraphBase {
         List<Triple> triples = new ArrayList<>();
         for (Node term : subject == null ? terms.all(budget) : List.of(subject)) {
             for (Node answered : terms.answeredBy(term)) {
-                budget.retainRow();
+                budget.retainRow(1);
                 if (object == null || object.equals(answered)) {
                     triples.add(Triple.create(term, RegistryVocabulary.ANSWERS_FOR, answered));
                 }

@@ -14,6 +14,7 @@ import io.tagbahn.semantics.internal.rules.PredicateSet;
 import io.tagbahn.semantics.internal.selection.FactGraph;
 import io.tagbahn.semantics.internal.selection.Providers;
 import io.tagbahn.semantics.internal.sparql.Budget;
+import io.tagbahn.semantics.internal.sparql.CheckedQuery;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.Collections;
@@ -149,17 +150,10 @@ public final class SelectorEvaluator {
         }
     }
 
-    /** Jena's messages quote their input, so they are left out if that may be a bound value. */
     public static InvalidArgument asInvalidQuery(SparqlSelector selector, Throwable cause) {
-        if (cause instanceof InvalidArgument invalid) {
-            return invalid;
-        }
-        return new InvalidArgument(
-                "query",
-                selector.values().isEmpty()
-                        ? "Jena failed: " + Causes.describe(cause)
-                        : "Jena failed with " + cause.getClass().getSimpleName()
-                                + "; check the bound values, such as a pattern for REGEX");
+        return cause instanceof InvalidArgument invalid
+                ? invalid
+                : CheckedQuery.failedWith(selector.values().keySet(), cause);
     }
 
     /**
