@@ -32,6 +32,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -204,6 +205,47 @@ final class SelectOnNodeTest {
         admin.ontologies().put(TestShop.ontology(":voucher rdfs:subClassOf :payment ."));
 
         awaitProviders(2);
+    }
+
+    @Test
+    void negationThatAnyNodeHasAnsweredIsNotRefusedWhenItsTermIsWithdrawn() throws IOException, InterruptedException {
+        String unblocked =
+                PREFIX + "SELECT ?provider { ?provider a :card FILTER NOT EXISTS { ?provider :blocked [] } }";
+        own.register("acme", "10.0.0.1:1", TestShop.describe(":acme a :card ; :locked false ."));
+        Registration globex =
+                own.register("globex", "10.0.0.1:2", TestShop.describe(":globex a :card ; :blocked true ."));
+        assertThat(providersOf(post(cluster.node(0), body(unblocked, Map.of()))))
+                .hasSize(1);
+
+        globex.deregister();
+
+        assertRefused(post(cluster.node(1), body(unblocked + " LIMIT 5", Map.of())), "did you mean");
+        assertThat(providersOf(post(cluster.node(1), body(unblocked, Map.of()))))
+                .hasSize(1);
+    }
+
+    @Test
+    void factsBeyondTheMemoryLimitAreRefusedUntilTheyShrink() throws IOException, InterruptedException {
+        try (Node node = TestNodes.start(Map.of("sparql.copy-bytes", "256KiB", "sparql.copy-age", "0ms"));
+                RegistryClient operator = RegistryClient.connect(TestClients.patient(node))) {
+            operator.namespaces().put(new NamespaceInfo(namespace, List.of()));
+            operator.ontologies().put(TestShop.ontology(""));
+            RegistryClient client = operator.inNamespace(namespace);
+            List<Registration> hosts = new ArrayList<>();
+            HttpResponse<String> response;
+            do {
+                int port = hosts.size() + 1;
+                hosts.add(deploy(client, "p" + port, port, "EUR", port));
+                response = post(node, body(CHEAPEST, EUROS));
+            } while (response.statusCode() == 200);
+
+            assertRefused(response, "the facts of the namespace exceed");
+            assertRefused(post(node, body(CHEAPEST, EUROS)), "sparql.copy-bytes");
+            assertThat(client.discover("p1").instances()).hasSize(1);
+
+            hosts.subList(1, hosts.size()).forEach(Registration::deregister);
+            assertThat(providersOf(post(node, body(CHEAPEST, EUROS)))).hasSize(1);
+        }
     }
 
     @Test

@@ -8,10 +8,12 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
+import io.tagbahn.semantics.internal.selection.SelectionReport;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.ClusterLookups;
 import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.RowSelection;
 import io.tagbahn.server.listing.RegistrationFilter;
 import io.tagbahn.server.listing.RegistrationReader;
@@ -87,6 +89,17 @@ public final class Callers {
                 .thenApply(list -> list.callers().stream()
                         .filter(row -> !row.interactive())
                         .toList());
+    }
+
+    /** Returns whether any caller in the reader's namespace has reported a question, with whatever values. */
+    public CompletionStage<Boolean> hasReport(SelectionReport.Question question, long deadlineNanos) {
+        Optional<Set<Integer>> digests = Optional.of(Set.of(RowSelection.digest(question.text())));
+        return record.collect(
+                        new RowSelection(Set.of(reader.namespace()), OptionalLong.empty(), digests, false),
+                        deadlineNanos)
+                .thenApply(rows -> rows.lookups().stream()
+                        .anyMatch(row -> row.query() instanceof RecordedQuery.Inferred inferred
+                                && inferred.report().question().id() == question.id()));
     }
 
     private CompletionStage<CallerList> read(

@@ -59,7 +59,7 @@ final class SnapshotSelector {
 
     private static final int PARSED_CHARS_MIN = 256;
 
-    /** @param checkedIn the namespaces in which its negations have passed their check, which a caller makes once */
+    /** @param checkedIn the namespaces whose callers have had an answer, so that its negations need no further check */
     private record Parsed(SparqlSelector selector, Set<Namespace> checkedIn) {}
 
     /** @param version the IRIs and the hashes of the ontologies */
@@ -112,9 +112,10 @@ final class SnapshotSelector {
             }
         }
         Found best = Availability.firstBest(searched, Found::availability);
-        if (!selector.query().negatedIris().isEmpty() && !query.checkedIn().contains(best.namespace())) {
-            best.state().hosts().graph().checkNegations(selector, best.state().factTerms());
-            query.checkedIn().add(best.namespace());
+        Namespace own = order.namespaces().getFirst();
+        if (!selector.query().negatedIris().isEmpty() && !query.checkedIn().contains(own)) {
+            checkNegations(selector, best, context, budget);
+            query.checkedIn().add(own);
         }
 
         List<String> diagnostics = new ArrayList<>(best.ranking().diagnostics());
@@ -144,6 +145,24 @@ final class SnapshotSelector {
                 unselected,
                 degradedReason(order, searched, best),
                 Duration.ofNanos(ageNanos));
+    }
+
+    /**
+     * Refuses a misspelled negation, unless any node has answered the query before. Otherwise a running caller would fail
+     * once the last statement with the term is withdrawn.
+     */
+    private void checkNegations(SparqlSelector selector, Found found, CallContext context, Budget budget) {
+        try {
+            found.state().hosts().graph().checkNegations(selector, found.state().factTerms());
+        } catch (InvalidArgument refusal) {
+            Duration left = RegistryReader.left(budget);
+            SelectionReport.Question question = reports.cutoff(selector).question();
+            // A node that hangs must leave time for the answer.
+            if (!BlockingCalls.await(
+                    services.callers().hasReport(question, context.withDeadline(left.dividedBy(2))), left)) {
+                throw refusal;
+            }
+        }
     }
 
     private static SparqlSelector bind(SparqlSelector query, SelectionService.Request request) {

@@ -35,6 +35,15 @@ public final class CallersService {
         });
     }
 
+    /** Returns whether a node that responds has a report of a question from the request's namespace. */
+    public CompletionStage<Boolean> hasReport(SelectionReport.Question question, CallContext context) {
+        return guard.admit(
+                context,
+                Permissions.READ,
+                RequestGuard.SCAN_DEADLINE_DEFAULT,
+                (deadlineNanos, gateway) -> gateway.callers().hasReport(question, deadlineNanos));
+    }
+
     /** @return fails with {@link io.tagbahn.model.InvalidArgument} if the concept is unknown or ambiguous */
     public CompletionStage<CallerList> list(CallersQuery query, CallContext context) {
         return guard.admit(
