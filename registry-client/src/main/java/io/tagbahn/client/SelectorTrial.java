@@ -10,6 +10,7 @@ import io.tagbahn.client.internal.inference.mirror.OntologyMirror;
 import io.tagbahn.client.internal.inference.mirror.OntologySource;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InvalidArgument;
@@ -86,7 +87,8 @@ public final class SelectorTrial {
                 registry.flatMap(client -> client.runtime().config().namespace())
                         .orElse(Namespace.DEFAULT));
         this.selection = new SnapshotSelection(reasoner, hosts.all(), selector);
-        this.found = registry.isPresent() ? orFallback(selection.found(), reasoner, registry.get()) : selection.found();
+        this.found = registry.map(client -> orFallback(marked(selection.found(), client), reasoner, client))
+                .orElse(selection.found());
     }
 
     /**
@@ -146,6 +148,14 @@ public final class SelectorTrial {
         return client.inventory().ignoringIsolation().all(InstanceSelector.ALL);
     }
 
+    /** Adds the mark of the namespace's listing, which {@link #instancesOf} leaves out. */
+    private static Inferred marked(Inferred found, RegistryClient client) {
+        DegradedReason reason =
+                client.inventory().instances(InstanceSelector.ALL).degradedReason();
+        return found.withMarksOf(SemanticAnswers.marked(
+                found.examined(), reason, found.examined().freshness()));
+    }
+
     private Inferred orFallback(Inferred own, TagReasoner reasoner, RegistryClient client) {
         if (!Fallbacks.continues(own) || !client.runtime().config().fallback()) {
             return own;
@@ -154,8 +164,8 @@ public final class SelectorTrial {
         Inferred result = fallbacks.isPresent() ? own : Fallbacks.unsearched(own);
         for (Namespace namespace : fallbacks.orElse(List.of())) {
             try (RegistryClient view = client.inNamespace(namespace)) {
-                result =
-                        Fallbacks.combine(result, new SnapshotSelection(reasoner, instancesOf(view), selector).found());
+                result = Fallbacks.combine(
+                        result, marked(new SnapshotSelection(reasoner, instancesOf(view), selector).found(), view));
             } catch (Unauthorized _) {
                 return Fallbacks.unsearched(own);
             }
