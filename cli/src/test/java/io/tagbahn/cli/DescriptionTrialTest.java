@@ -189,6 +189,18 @@ final class DescriptionTrialTest {
     }
 
     @Test
+    void providerInAFallbackKeepsItsDescriptionAsItWouldAfterTheRegistration() throws IOException {
+        succeed("namespace create preview --fallback default");
+        Path dollars = save("dollars.ttl", offer(":acme-pay", ":USD", "0.1"));
+        String tried = succeed(CHEAPEST + ":EUR -n preview --description " + dollars);
+
+        client.inNamespace("preview")
+                .register(instance("acme", 9), Description.read(dollars).tags());
+
+        assertThat(succeed(CHEAPEST + ":EUR -n preview")).isEqualTo(tried).contains("0.25", "namespace default");
+    }
+
+    @Test
     void descriptionThatTheRegistryWouldRefuseIsRefused() throws IOException {
         String cents = " --description " + save("cents.ttl", offer(":acme-pay", ":EUR", "25"));
         String shapes = TAXONOMY + " --ontology " + EXAMPLE + "shapes.ttl";

@@ -30,7 +30,7 @@ import java.util.TreeMap;
 final class RandomMarket {
 
     static final Path TAXONOMY = Path.of("../examples/payments/taxonomy.yaml");
-    static final int HOSTS_MAX = 12;
+    static final int HOSTS_MAX = 16;
 
     private static final String NS = "https://shop.example/ns#";
     private static final String PREFIX = "PREFIX : <" + NS + ">\n";
@@ -109,10 +109,10 @@ final class RandomMarket {
                 .toList();
     }
 
-    /** Adds, replaces, drains or removes a host, or takes its weight away. */
+    /** Adds, replaces, drains or removes a host, or takes its weight away. Most are in the first namespace. */
     void change() throws IOException {
         int slot = random.nextInt(HOSTS_MAX);
-        RegistryClient client = namespaces.get(slot * namespaces.size() / HOSTS_MAX);
+        RegistryClient client = namespaces.get(slot % 2 == 0 ? 0 : slot / 2 % namespaces.size());
         Host old = hostsBySlot.remove(slot);
         if (old == null) {
             hostsBySlot.put(slot, deploy(client));
@@ -120,7 +120,7 @@ final class RandomMarket {
         }
         Registration registration = old.registration();
         Host idle = new Host(client, registration, old.file(), old.description(), false);
-        switch (random.nextInt(6)) {
+        switch (random.nextInt(8)) {
             case 0 -> {
                 client.setStatus(registration.id(), InstanceStatus.DRAINING);
                 hostsBySlot.put(slot, idle);

@@ -37,12 +37,12 @@ final class SelectingClients implements AutoCloseable {
     private static final Path PROGRAMS = Path.of("src/test/clients");
     private static final Path LIBRARIES = Path.of("../clients").toAbsolutePath().normalize();
     private static final Gson GSON = new Gson();
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     record Pick(Map<String, String> row, int port) {}
 
     record Answer(List<Pick> selected, List<Pick> backups, boolean isDegraded) {}
 
-    private final HttpClient http = HttpClient.newHttpClient();
     private final Path folder;
     private final Namespace namespace;
     private final Process python;
@@ -79,9 +79,10 @@ final class SelectingClients implements AutoCloseable {
         }
     }
 
-    HttpResponse<String> post(Node node, Question question) throws IOException, InterruptedException {
+    static HttpResponse<String> post(Node node, Namespace namespace, Question question)
+            throws IOException, InterruptedException {
         int port = node.httpAddress().orElseThrow().getPort();
-        return http.send(
+        return HTTP.send(
                 HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v1/select?ns=" + namespace))
                         .version(HttpClient.Version.HTTP_1_1)
                         .timeout(PATIENCE)
@@ -92,7 +93,7 @@ final class SelectingClients implements AutoCloseable {
     }
 
     Answer overHttp(Node node, Question question) throws IOException, InterruptedException {
-        HttpResponse<String> response = post(node, question);
+        HttpResponse<String> response = post(node, namespace, question);
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         return answerOf(JsonParser.parseString(response.body()), "providers");
     }
@@ -165,6 +166,5 @@ final class SelectingClients implements AutoCloseable {
     public void close() {
         python.destroyForcibly();
         nodeJs.destroyForcibly();
-        http.close();
     }
 }

@@ -58,6 +58,7 @@ final class SelectionAgreementTest {
     private static final long SEED = Long.getLong("agreement.seed", 1);
     private static final int SELECTIONS = Integer.getInteger("agreement.selections", 100);
     private static final int SELECTIONS_PER_ROUND = 20;
+    private static final int CHANGES_PER_ROUND = 6;
 
     /** In each period, one node is down for the middle half. */
     private static final int CRASH_PERIOD = Math.min(SELECTIONS, 1_000);
@@ -125,7 +126,7 @@ final class SelectionAgreementTest {
                 cluster.start(victim);
             }
             if (i % SELECTIONS_PER_ROUND == 0) {
-                for (int change = 0; change < (i == 0 ? 2 * RandomMarket.HOSTS_MAX : 3); change++) {
+                for (int change = 0; change < CHANGES_PER_ROUND; change++) {
                     market.change();
                 }
                 awaitNewSnapshots();
@@ -151,7 +152,7 @@ final class SelectionAgreementTest {
         for (Node node : cluster.nodes()) {
             await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(10)).untilAsserted(() -> {
                 long millis = Duration.ofNanos(System.nanoTime() - changedNanos).toMillis();
-                HttpResponse<String> response = clients.post(node, nothing);
+                HttpResponse<String> response = SelectingClients.post(node, OWN, nothing);
                 assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
                 assertThat(JsonParser.parseString(response.body())
                                 .getAsJsonObject()
