@@ -75,8 +75,8 @@ public final class ResponseMemory implements AutoCloseable {
         if (bytes > pool.bytesMax()) {
             throw new InvalidArgument(
                     "query",
-                    "the " + pool.user() + " would need more than " + pool.bytesMax()
-                            + " bytes, " + pool.share() + " of the node's heap; narrow the query, or enlarge the heap");
+                    "the " + pool.user() + " would need more than " + pool.bytesMax() + " bytes, " + pool.share()
+                            + " of the node's heap; narrow the query, or enlarge the heap");
         }
         if (pool.reserved().addAndGet(needed) > pool.bytesMax()) {
             pool.reserved().addAndGet(-needed);

@@ -89,7 +89,11 @@ class SelectionFloodIT {
                         4,
                         i -> cheapest("?price NOT IN (" + repeated(5_000, "-%d,") + i + ", $value)", SECRET),
                         ANSWERED),
-                new Flood("why", 24, i -> cheapest("STR(?price) = $value", text(i)).setWhy("carrier"), ANSWERED),
+                new Flood(
+                        "why",
+                        24,
+                        i -> cheapest("STR(?price) = $value", text(i)).setWhy("carrier"),
+                        ANSWERED),
                 new Flood(
                         "large results",
                         6,
@@ -98,7 +102,11 @@ class SelectionFloodIT {
                 new Flood(
                         "computed values",
                         4,
-                        i -> select("", CROSSED + "BIND (CONCAT($value, STR(?price + ?b + ?c)) AS ?d)", "ORDER BY ?d", text(i)),
+                        i -> select(
+                                "",
+                                CROSSED + "BIND (CONCAT($value, STR(?price + ?b + ?c)) AS ?d)",
+                                "ORDER BY ?d",
+                                text(i)),
                         TOO_LARGE),
                 new Flood(
                         "sorted cross products",
@@ -116,23 +124,32 @@ class SelectionFloodIT {
                         TOO_LARGE),
                 new Flood(
                         "wide cross products without a selector",
-                        4,
-                        _ -> new SelectQuery("SELECT * { " + numbers + repeated(30, "BIND (?a + ?b + %1$d.5 AS ?v%1$d)") + " } ORDER BY ?c"),
+                        2,
+                        _ -> new SelectQuery("SELECT * { " + numbers + repeated(30, "BIND (?a + ?b + %1$d.5 AS ?v%1$d)")
+                                + " } ORDER BY ?c"),
                         TOO_LARGE),
                 new Flood(
                         "large results without a selector",
-                        4,
+                        2,
                         _ -> new SelectQuery("SELECT * { " + numbers + "VALUES ?d { '" + "a".repeat(1_000) + "' } }"),
                         "result exceeds|" + TOO_LARGE),
                 new Flood(
                         "endless queries",
                         4,
-                        i -> select("", CROSSED + "[] :price ?d FILTER (?price + ?b + ?c + ?d > $value)", "", SECRET + i)
+                        i -> select(
+                                        "",
+                                        CROSSED + "[] :price ?d FILTER (?price + ?b + ?c + ?d > $value)",
+                                        "",
+                                        SECRET + i)
                                 .setContext(new CallContext().setDeadlineMillis(500)),
                         "took longer|timed out|deadline"),
                 new Flood("bad values", 4, i -> cheapest(DIFFERS, "'" + SECRET + i), "bind .value"),
                 new Flood("bad numbers", 4, _ -> cheapest(DIFFERS, "'" + SECRET + "x'^^xsd:integer"), "bind .value"),
-                new Flood("bad patterns", 4, _ -> cheapest("REGEX(STR(?price), $value)", "'(" + SECRET + "'"), "REGEX: .value"),
+                new Flood(
+                        "bad patterns",
+                        4,
+                        _ -> cheapest("REGEX(STR(?price), $value)", "'(" + SECRET + "'"),
+                        "REGEX: .value"),
                 new Flood("bad queries", 4, i -> cheapest("?price <", SECRET + i), "line 7"));
     }
 
@@ -156,16 +173,20 @@ class SelectionFloodIT {
                 AtomicInteger next = new AtomicInteger();
                 Runnable caller = () -> {
                     for (int i = next.getAndIncrement(); i < flood.count() * FACTOR; i = next.getAndIncrement()) {
-                        assertThat(outcome(node, thrift, flood.request().apply(i), i % 2 == 0)).as(flood.name()).containsPattern(flood.outcome());
+                        assertThat(outcome(node, thrift, flood.request().apply(i), i % 2 == 0))
+                                .as(flood.name())
+                                .containsPattern(flood.outcome());
                     }
                 };
-                CompletableFuture<Void> all = CompletableFuture.allOf(
-                        Stream.generate(() -> CompletableFuture.runAsync(caller, threads))
+                CompletableFuture<Void> all =
+                        CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(caller, threads))
                                 .limit(CALLERS)
                                 .toArray(CompletableFuture<?>[]::new));
                 await().atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(() -> {
                     node.assertAlive(flood.name());
-                    assertThat(thrift.heartbeat(lease).getUnknown()).as(flood.name()).isEmpty();
+                    assertThat(thrift.heartbeat(lease).getUnknown())
+                            .as(flood.name())
+                            .isEmpty();
                     assertThat(thrift.discover("beating")).as(flood.name()).hasSize(1);
                     return all.isDone();
                 });

@@ -49,7 +49,8 @@ final class DescriptionChanges {
     private final Map<String, Fleet> fleets = new HashMap<>();
     private final AtomicInteger versions = new AtomicInteger();
 
-    DescriptionChanges(RegistryClient client, String address, NodeSelections node, Path launcher, Optional<Path> other) {
+    DescriptionChanges(
+            RegistryClient client, String address, NodeSelections node, Path launcher, Optional<Path> other) {
         this.client = client;
         this.address = address;
         this.node = node;
@@ -100,8 +101,8 @@ final class DescriptionChanges {
     private record FollowingNode(NodeSelections node, Fleet fleet) implements Follower {
 
         /** The limit is what the caller's query selects. A node shows no versions, so the fee stands for one. */
-        private static final String QUERY =
-                MeasuredCaller.QUERY.replace("SELECT ?provider", "SELECT ?provider ?fee") + "LIMIT " + MeasuredCaller.SELECTED;
+        private static final String QUERY = MeasuredCaller.QUERY.replace("SELECT ?provider", "SELECT ?provider ?fee")
+                + "LIMIT " + MeasuredCaller.SELECTED;
 
         @Override
         public void awaitProvider(String iri) {
@@ -239,10 +240,7 @@ final class DescriptionChanges {
             String fee = "0." + versions.incrementAndGet() + "1";
             lastFee = fee;
             String turtle = TEN_STATEMENTS.formatted(
-                    provider,
-                    isSelected ? 1 : 3 + provider % 20,
-                    isSelected ? "CHF" : "EUR",
-                    fee);
+                    provider, isSelected ? 1 : 3 + provider % 20, isSelected ? "CHF" : "EUR", fee);
             Description description = Description.read("provider.ttl", turtle.getBytes(StandardCharsets.UTF_8));
             InferenceBench.register(registry, 1 + provider, description.tags());
             return description.provider().value();

@@ -173,7 +173,8 @@ public final class InferenceBench {
                     case "first" -> bench.measureFirstAnswer();
                     case "hierarchies" -> new HierarchyCosts(client, address).run();
                     case "values" -> bench.measureValues();
-                    case "amounts" -> bench.measureAmounts(Optional.of(selections).filter(_ -> args.length == 3));
+                    case "amounts" ->
+                        bench.measureAmounts(Optional.of(selections).filter(_ -> args.length == 3));
                     case "selectors" -> bench.measureSelectors();
                     case "fifty" -> bench.measureFiftyAtOnce();
                     default -> bench.measureLookups();
@@ -331,7 +332,8 @@ public final class InferenceBench {
     private void measureChanges(String[] args, NodeSelections selections) throws IOException {
         registerPayments();
         Optional<Path> other = Stream.of(args).skip(3).map(Path::of).findFirst();
-        new DescriptionChanges(client, address, selections, Path.of(args[0]), other).run(List.of(args[2].split(",", -1)));
+        new DescriptionChanges(client, address, selections, Path.of(args[0]), other)
+                .run(List.of(args[2].split(",", -1)));
     }
 
     private void measureAmounts(Optional<NodeSelections> selections) {

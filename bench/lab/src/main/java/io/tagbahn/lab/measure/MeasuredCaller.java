@@ -86,7 +86,9 @@ final class MeasuredCaller implements DescriptionChanges.Follower, AutoCloseable
                     ManagementFactory.getMemoryMXBean().gc();
                 } else {
                     String iri = line;
-                    await(() -> hasRules ? copy.discover(concept) : copy.select(selector), answer -> selects(answer, iri));
+                    await(
+                            () -> hasRules ? copy.discover(concept) : copy.select(selector),
+                            answer -> selects(answer, iri));
                 }
                 System.out.println(Runtime.getRuntime().totalMemory()
                         - Runtime.getRuntime().freeMemory());

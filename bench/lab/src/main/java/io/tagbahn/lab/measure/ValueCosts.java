@@ -159,7 +159,10 @@ final class ValueCosts {
                 System.out.printf(
                         "%s%s: %.0f microseconds of CPU over HTTP, %.0f over Thrift, and %.0f for bare ARQ%n",
                         pair < 0 ? "warm-up, " : "",
-                        rows.get(row).shop.title(), millis.http() * 1e3, millis.thrift() * 1e3, millis.bare() * 1e3);
+                        rows.get(row).shop.title(),
+                        millis.http() * 1e3,
+                        millis.thrift() * 1e3,
+                        millis.bare() * 1e3);
                 if (pair >= 0) {
                     ratios[2 * row][pair] = millis.http() / millis.bare();
                     ratios[2 * row + 1][pair] = millis.thrift() / millis.bare();
@@ -204,7 +207,10 @@ final class ValueCosts {
                     node.cpuMillisPerRun(
                             NODE_REQUESTS,
                             i -> first[i] = node.overThrift(shop.namespace, query, values(forThrift + i))
-                                    .getProviders().getFirst().getRow().get("provider")),
+                                    .getProviders()
+                                    .getFirst()
+                                    .getRow()
+                                    .get("provider")),
                     SelectorComparison.cpuMillisPerRun(NODE_REQUESTS, i -> written[i] = json(arq.select(used + i))));
             for (int i = 0; i < NODE_REQUESTS; i++) {
                 if (!answered[i].replaceFirst("\\d+}\\s*$", "0}").equals(written[i])) {
@@ -220,8 +226,10 @@ final class ValueCosts {
         private Map<String, String> values(int call) {
             Object value = shop.use.value(call);
             return Map.of(
-                    "currency", ":EUR",
-                    shop.use.variable(), value instanceof Iri iri ? "<" + iri.value() + ">" : value.toString());
+                    "currency",
+                    ":EUR",
+                    shop.use.variable(),
+                    value instanceof Iri iri ? "<" + iri.value() + ">" : value.toString());
         }
 
         private String json(List<String> providers) {
@@ -302,7 +310,8 @@ final class ValueCosts {
             int[] called = new int[count];
             Pair millis = new Pair(
                     SelectorComparison.cpuMillisPerRun(count, i -> called[i] = shop.call(used + i)),
-                    SelectorComparison.cpuMillisPerRun(count, i -> selected[i] = arq.select(used + i).getFirst()));
+                    SelectorComparison.cpuMillisPerRun(
+                            count, i -> selected[i] = arq.select(used + i).getFirst()));
             for (int i = 0; i < count; i++) {
                 if (!selected[i].endsWith("#pay-" + called[i])) {
                     throw new IllegalStateException("ARQ selects " + selected[i] + ", and the caller pay-" + called[i]);
@@ -342,7 +351,9 @@ final class ValueCosts {
                                     ? NodeFactory.createURI(iri.value())
                                     : NodeValue.makeInteger((Integer) value).asNode())
                     .build()) {
-                return execution.select().stream().map(row -> row.get("provider").getURI()).toList();
+                return execution.select().stream()
+                        .map(row -> row.get("provider").getURI())
+                        .toList();
             }
         }
     }

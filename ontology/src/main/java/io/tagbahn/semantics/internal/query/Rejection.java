@@ -142,7 +142,7 @@ public record Rejection(String condition, Map<String, List<String>> values) {
                     texts.removeLast();
                 } else {
                     budget.retainRow(1);
- budget.retainBytes((long) Character.BYTES * text.length());
+                    budget.retainBytes((long) Character.BYTES * text.length());
                 }
             }
         }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.sparql;
 
-import java.util.stream.Collectors;
-import io.tagbahn.text.Causes;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.internal.syntax.BaseIri;
+import io.tagbahn.text.Causes;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.jena.query.Query;
 import org.apache.jena.query.QueryFactory;
 import org.apache.jena.query.Syntax;

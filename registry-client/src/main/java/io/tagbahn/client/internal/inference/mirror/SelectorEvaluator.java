@@ -15,7 +15,6 @@ import io.tagbahn.semantics.internal.selection.FactGraph;
 import io.tagbahn.semantics.internal.selection.Providers;
 import io.tagbahn.semantics.internal.sparql.Budget;
 import io.tagbahn.semantics.internal.sparql.CheckedQuery;
-import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
