@@ -136,7 +136,7 @@ export type SelectorValue = Iri | string | boolean | number | bigint | Date;
 export interface SelectOptions {
   /** Also select the providers that tie with the last one within the LIMIT. */
   withTies?: boolean;
-  /** The name of a service whose instances the result explains. */
+  /** The name of a service. The `explanation` of the result says why each of its instances is selected or not. */
   why?: string;
 }
 

@@ -406,8 +406,12 @@ test('select ranks the providers, and its values arrive unchanged', async () => 
   for (const [value, expected] of [[text, text], [true, 'true'], [-7n, '-7'], [1e-7, '0.0000001'], [new Date(noon), noon]]) {
     assert.equal((await client.select(echo, { value })).providers[0].row.value, expected);
   }
-  for (const value of [new Iri('urn:a> . <urn:b'), NaN, new Date(NaN), null, ['a']]) {
+  for (const value of [new Iri('urn:a> . <urn:b'), new Iri('EUR'), NaN, new Date(NaN), null, ['a']]) {
     await assert.rejects(client.select(echo, { value }), invalid('values.value'));
   }
   await assert.rejects(client.select(echo), /\?value/);
+  await assert.rejects(client.select(echo, { value: '\ud800' }), /values.value: must be valid Unicode/);
+  await assert.rejects(client.select(echo, { value: undefined }), /values.value: .* got undefined/);
+  await assert.rejects(client.select(echo, new Map()), /values: must be a plain object, got Map/);
+  await assert.rejects(client.select(Buffer.from(echo)), /query: must be a string, got Buffer/);
 });

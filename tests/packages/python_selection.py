@@ -37,9 +37,10 @@ class SelectionTest(unittest.TestCase):
     def test_the_asynchronous_client_selects_too(self):
         async def select():
             async with AsyncClient(timeout_seconds=30) as client:
-                return await client.select(CHEAPEST, EUROS)
+                return await client.select(CHEAPEST, EUROS, why="dear")
 
         until(lambda: [each.pick().port for each in asyncio.run(select()).providers] == [9001, 9002])
+        self.assertRegex(asyncio.run(select()).explanation[0], r"fails .*\?fee = 9")
 
     def test_values_arrive_unchanged(self):
         text = "\" } > \n\r\t\b\\u0041 # ''' é 😀"
@@ -55,7 +56,8 @@ class SelectionTest(unittest.TestCase):
             self.assertEqual(expected, self.client.select(ECHO, {"value": value}).providers[0].row["value"])
 
     def test_bad_values_are_named_but_not_shown(self):
-        for value in [Iri("urn:a> . <secret"), float("nan"), Decimal("1e999999"), datetime(2027, 1, 9), ["secret"]]:
+        iris = [Iri("urn:a> . <secret"), Iri("secret")]
+        for value in [*iris, float("nan"), Decimal("1e999999"), datetime(2027, 1, 9), ["secret"]]:
             with self.assertRaises(InvalidArgument) as raised:
                 self.client.select(ECHO, {"value": value})
             self.assertEqual("values.value", raised.exception.field)

@@ -8,10 +8,22 @@ const { InvalidArgument } = require('./errors.js');
 
 const ADDRESS = /^(?:\[([0-9A-Fa-f:.]+)\]|([\w.-]+)):(\d{1,5})$/;
 
+/**
+ * Names the type of a value without showing the value, which may be private.
+ *
+ * @type {(value: unknown) => string}
+ */
+function typeOf(value) {
+  if (Array.isArray(value)) {
+    return 'an array';
+  }
+  return value === null ? 'null' : typeof value === 'object' ? (value.constructor?.name ?? 'object') : typeof value;
+}
+
 /** @type {(field: string, value: unknown) => Record<string, unknown>} */
 function object(field, value) {
   if (Object.prototype.toString.call(value) !== '[object Object]') {
-    throw new InvalidArgument(field, `must be a plain object, got ${Array.isArray(value) ? 'an array' : typeof value}`);
+    throw new InvalidArgument(field, `must be a plain object, got ${typeOf(value)}`);
   }
   return /** @type {Record<string, unknown>} */ (value);
 }
@@ -27,7 +39,7 @@ function options(field, value, known) {
 /** @type {(field: string, value: unknown) => string} */
 function text(field, value) {
   if (typeof value !== 'string') {
-    throw new InvalidArgument(field, `must be a string, got ${typeof value}`);
+    throw new InvalidArgument(field, `must be a string, got ${typeOf(value)}`);
   }
   return value;
 }
@@ -38,7 +50,7 @@ const optionalText = (field, value) => (value === undefined ? undefined : text(f
 /** @type {(field: string, value: unknown) => Buffer} */
 function document(field, value) {
   if (typeof value !== 'string' && !types.isUint8Array(value)) {
-    throw new InvalidArgument(field, `must be the document itself, as a string or a Buffer, got ${typeof value}`);
+    throw new InvalidArgument(field, `must be the document itself, as a string or a Buffer, got ${typeOf(value)}`);
   }
   return Buffer.from(value);
 }
@@ -91,4 +103,4 @@ function address(field, value) {
 /** @type {(address: {host: string, port: number}) => string} */
 const formatAddress = ({ host, port }) => (host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`);
 
-module.exports = { address, boolean, document, formatAddress, integer, mapping, millis, optionalText, options, port, text, texts };
+module.exports = { address, boolean, document, formatAddress, integer, mapping, millis, optionalText, options, port, text, texts, typeOf };

@@ -35,6 +35,9 @@ function turtle(field, value) {
     return `<${value.value}>`;
   }
   if (typeof value === 'string') {
+    if (!value.isWellFormed()) {
+      throw new InvalidArgument(field, 'must be valid Unicode');
+    }
     return JSON.stringify(value); // Turtle has all of JSON's escapes.
   }
   if (typeof value === 'boolean' || typeof value === 'bigint' || Number.isFinite(value)) {
@@ -43,7 +46,7 @@ function turtle(field, value) {
   if (kinds.isDate(value) && !Number.isNaN(value.getTime())) {
     return `"${value.toISOString()}"^^<http://www.w3.org/2001/XMLSchema#dateTime>`;
   }
-  throw new InvalidArgument(field, 'must be an Iri, a string, a finite number, a boolean or a valid Date');
+  throw new InvalidArgument(field, `must be an Iri, a string, a finite number, a boolean or a valid Date, got ${checks.typeOf(value)}`);
 }
 
 /** @type {(query: string, values: unknown, options: api.SelectOptions) => object} */

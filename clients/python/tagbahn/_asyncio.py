@@ -54,6 +54,13 @@ class RegisterOptions(TypedDict, total=False):
     lease_seconds: float
 
 
+class SelectOptions(TypedDict, total=False):
+    """The keyword arguments of `Client.select`."""
+
+    with_ties: bool
+    why: str | None
+
+
 class AsyncClient:
     """`Client` for asyncio, with the same options, results and errors. Use it with `async with`.
 
@@ -78,15 +85,10 @@ class AsyncClient:
         return await asyncio.wrap_future(submit(self._lookups, lookup.fetch))
 
     async def select(
-        self,
-        query: str,
-        values: Mapping[str, SelectorValue] | None = None,
-        *,
-        with_ties: bool = False,
-        why: str | None = None,
+        self, query: str, values: Mapping[str, SelectorValue] | None = None, **options: Unpack[SelectOptions]
     ) -> Selection:
         """See `Client.select`."""
-        select = functools.partial(self._client.select, query, values, with_ties=with_ties, why=why)
+        select = functools.partial(self._client.select, query, values, **options)
         return await asyncio.wrap_future(submit(self._lookups, select))
 
     async def watch(

@@ -164,7 +164,8 @@ class Client:
         """Has a node run a SPARQL selector. ORDER BY without LIMIT selects the best provider, and ten backups.
 
         A value cannot change the query. A string is a literal, so wrap an IRI in `Iri`. `with_ties` also selects the
-        providers that tie with the last one. `why` names a service whose instances the result explains.
+        providers that tie with the last one. `why` names a service, and the result's `explanation` then says why each
+        of its instances is selected or not. If the result has no providers, its `diagnostics` say why.
 
         It keeps no result, so it raises Unavailable during an outage. It raises InvalidArgument for a bad query or
         value, and Unauthorized unless the token may read the whole namespace.
