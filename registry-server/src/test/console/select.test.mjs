@@ -6,8 +6,9 @@ import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
 import { visit } from './navigation.mjs';
-import { TestingNode } from './testing-node.mjs';
+import { TestingNode, tagbahn } from './testing-node.mjs';
 
 const require = createRequire(resolve(process.env.CONSOLE_TOOLS ?? '.') + '/');
 const { chromium } = require('playwright-core');
@@ -89,6 +90,9 @@ test('the README’s query names the provider and its fee for both currencies, a
     assert.deepEqual(await cells('Not selected'), [[`:${other}-pay`, reason, `${other}-1 10.1.2.3:80`]]);
     const { explanation } = await succeed('POST', '/v1/select', { query: CHEAPEST, values: { currency }, why: other }, { 'tagbahn-caller-kind': 'person' });
     assert.equal(explanation[0], `${other}-1 ${reason}`);
+    const { out } = await tagbahn('discover', '--registry', node.rpc, '--sparql', fileURLToPath(new URL('examples/payments/cheapest.rq', ROOT)),
+      '--bind', 'currency=' + currency, '--why', other);
+    assert.deepEqual(out.trimEnd().split('\n').slice(-explanation.length), explanation.map(line => '  ' + line));
   }
 });
 

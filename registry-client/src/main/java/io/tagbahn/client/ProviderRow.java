@@ -6,6 +6,7 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Literal;
 import io.tagbahn.model.Term;
 import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.semantics.internal.description.OwnedIri;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -37,27 +38,57 @@ public final class ProviderRow {
     private final Supplier<Map<String, Term>> found;
 
     private final @Nullable SparqlSelector selector;
+
+    /** The tag under which the provider's hosts were found, or an empty string. */
+    private final String tag;
+
+    private final boolean isBackup;
     private volatile @Nullable Map<String, Term> terms;
 
-    private ProviderRow(Supplier<Map<String, Term>> found, @Nullable SparqlSelector selector) {
+    private ProviderRow(
+            Supplier<Map<String, Term>> found, @Nullable SparqlSelector selector, String tag, boolean isBackup) {
         this.found = found;
         this.selector = selector;
+        this.tag = tag;
+        this.isBackup = isBackup;
     }
 
     /** Creates a row from the values of its variables. */
     public static ProviderRow of(Map<String, ? extends Term> terms) {
         Map<String, Term> copy = Collections.unmodifiableMap(new LinkedHashMap<>(terms));
-        return new ProviderRow(() -> copy, null);
+        return new ProviderRow(() -> copy, null, "", /* isBackup= */ false);
     }
 
     /**
      * Creates a row from what a query has found, and from the selected variables that the selector binds.
      *
+     * @param tag under which the provider's hosts were found
      * @hidden
      */
     @Internal
-    public static ProviderRow of(Supplier<Map<String, Term>> found, SparqlSelector selector) {
-        return new ProviderRow(found, selector);
+    public static ProviderRow of(
+            Supplier<Map<String, Term>> found, SparqlSelector selector, String tag, boolean isBackup) {
+        return new ProviderRow(found, selector, tag, isBackup);
+    }
+
+    /**
+     * Returns the generated IRI of the provider's description, which has a digest of its facts. Log it to explain a call
+     * later. It is empty if the provider has no description. {@link #equals} ignores it.
+     *
+     * @since 0.10.0
+     */
+    public Optional<String> version() {
+        return OwnedIri.subjectOf(tag).map(OwnedIri::description);
+    }
+
+    /**
+     * Returns whether the provider was beyond the query's {@code LIMIT}, where it gets only the calls that better
+     * providers cannot take. {@link #equals} ignores this.
+     *
+     * @since 0.10.0
+     */
+    public boolean isBackup() {
+        return isBackup;
     }
 
     /**

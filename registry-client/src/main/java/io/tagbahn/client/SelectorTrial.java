@@ -178,17 +178,18 @@ public final class SelectorTrial {
 
     /** Returns the rows of the providers that would get the calls, best first. */
     public List<ProviderRow> selected() {
-        return rowsOf(found.ranking().orElseThrow().selected());
+        return rowsOf(found.ranking().orElseThrow().selected(), /* areBackups= */ false);
     }
 
     /** Returns the rows of the next ten providers, in the order in which a caller would fail over to them. */
     public List<ProviderRow> backups() {
-        return rowsOf(found.ranking().orElseThrow().backups());
+        return rowsOf(found.ranking().orElseThrow().backups(), /* areBackups= */ true);
     }
 
-    private List<ProviderRow> rowsOf(List<RankedProvider> providers) {
+    private List<ProviderRow> rowsOf(List<RankedProvider> providers, boolean areBackups) {
         return providers.stream()
-                .map(provider -> ProviderRow.of(provider.offers().getFirst().row(), selector))
+                .map(provider -> provider.offers().getFirst())
+                .map(offer -> ProviderRow.of(offer.row(), selector, offer.tag(), areBackups))
                 .toList();
     }
 

@@ -66,8 +66,8 @@ final class ProviderRowTest {
         registry.close();
     }
 
-    private void register(String name, int port, String turtle) {
-        registry.register(
+    private Registration register(String name, int port, String turtle) {
+        return registry.register(
                 Instance.of(new ServiceName(name), HostPort.parse("127.0.0.1:" + port)),
                 Description.read("facts.ttl", (PREFIX + turtle + " ; a :supplier .").getBytes(UTF_8))
                         .tags());
@@ -145,12 +145,36 @@ final class ProviderRowTest {
                 TestClients.patient(node).withKept(KeptConfig.defaults().withFile(file));
         List<Object> live = observe(config);
         assertThat(live.toString()).contains("fee=1&", "fee=3&", "two%0Alines", "user=secret-user");
+        assertThat(live.get(0)).asString().startsWith("selected urn:trip:alpha~d");
+        assertThat(live.get(1)).asString().startsWith("backup urn:trip:beta~d");
         assertThat(Files.readString(file, ISO_8859_1)).doesNotContainIgnoringCase("secret-user");
 
         node.close();
 
         assertThat(observe(config.withCall(CallConfig.defaults()).withInference(InferenceConfig.defaults())))
                 .isEqualTo(live);
+    }
+
+    @Test
+    void calledHostHasTheNewVersionEvenIfItsRowStaysTheSame() {
+        Registration gamma = register("gamma", 3, ":gamma :offers [ :fee 0.1 ; :seats 9 ]");
+        try (Caller caller = Caller.of(registry, forParty(OFFERS, 1))) {
+            for (int revision = 0; revision < 3; revision++) {
+                String turtle = ":gamma :offers [ :fee 0.1 ; :seats 9 ] ; a :supplier ; :revision " + revision + " .";
+                Description description = Description.read("facts.ttl", (PREFIX + turtle).getBytes(UTF_8));
+                gamma.updateTags(description.tags());
+
+                await().untilAsserted(() -> {
+                    ProviderRow row = caller.call(PATIENCE, Idempotency.IDEMPOTENT, host -> host.row());
+                    assertThat(description.tags().toString())
+                            .contains("<" + row.version().orElseThrow() + ">");
+                });
+            }
+        }
+    }
+
+    private static String described(ProviderRow row) {
+        return (row.isBackup() ? "backup " : "selected ") + row.version().orElseThrow() + " " + row.toQueryString();
     }
 
     private static List<Object> observe(RegistryClientConfig config) {
@@ -166,13 +190,12 @@ final class ProviderRowTest {
                     .contains("fee")
                     .doesNotContain("SECRET-USER");
             return List.of(
-                    caller.call(
-                            PATIENCE, Idempotency.IDEMPOTENT, host -> host.row().toQueryString()),
+                    caller.call(PATIENCE, Idempotency.IDEMPOTENT, host -> described(host.row())),
                     caller.call(PATIENCE, Idempotency.IDEMPOTENT, host -> {
                         if (host.address().port() == 1) {
                             throw new NotSent("refused");
                         }
-                        return host.row().toQueryString();
+                        return described(host.row());
                     }),
                     caller.call(
                             booking,

@@ -39,6 +39,7 @@ public final class RoutedCall {
     private final long startNanos;
     private TargetCache.@Nullable Entry entry;
     private @Nullable Instance instance;
+    private ProviderRow row = ProviderRow.NONE;
     private int attempts;
     private long reservedBytes;
     private boolean ended;
@@ -187,6 +188,8 @@ public final class RoutedCall {
                     path,
                     target,
                     instance,
+                    row.version().orElse(null),
+                    row.isBackup(),
                     attempts,
                     status,
                     now - startNanos,
@@ -227,6 +230,7 @@ public final class RoutedCall {
         @Override
         public CompletionStage<T> on(CalledHost host) throws Exception {
             instance = host.instance();
+            row = host.row();
             target.sample(host.instance());
             attempts++;
             return call.on(host);

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 final class AccessLogTest {
 
     private static AccessLog.Entry call(String path) {
-        return new AccessLog.Entry(Instant.EPOCH, "http", "shop", null, "GET", path, null, null, 1, "200", 1, null);
+        return new AccessLog.Entry(
+                Instant.EPOCH, "http", "shop", null, "GET", path, null, null, null, false, 1, "200", 1, null);
     }
 
     @Test

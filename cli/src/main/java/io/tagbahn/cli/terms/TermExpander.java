@@ -4,6 +4,7 @@ package io.tagbahn.cli.terms;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Literal;
 import io.tagbahn.model.TagPattern;
+import io.tagbahn.semantics.internal.description.PrefixedNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,19 +20,11 @@ import java.util.regex.Pattern;
  */
 public final class TermExpander {
 
-    /** Predeclared prefixes. An explicit declaration overrides them. */
-    private static final Map<String, String> WELL_KNOWN = Map.of(
-            "rdf", "http://www.w3.org/1999/02/22-rdf-syntax-ns#",
-            "rdfs", "http://www.w3.org/2000/01/rdf-schema#",
-            "owl", "http://www.w3.org/2002/07/owl#",
-            "xsd", "http://www.w3.org/2001/XMLSchema#",
-            "skos", "http://www.w3.org/2004/02/skos/core#");
-
     /** The start of a statement whose subject is a prefixed name, such as {@code s:Book a s:Work}. */
     private static final Pattern PREFIXED_STATEMENT = Pattern.compile(
             "\\p{L}[\\p{L}\\p{N}._-]*+:(?!//)\\S++\\s++(a|<\\S++|[^\\s:]*+:\\S++)\\s++([<\"]|[^\\s:]*+:\\S|\\S++(\\s++\\.)?$)");
 
-    private final Map<String, String> prefixes = new TreeMap<>(WELL_KNOWN);
+    private final Map<String, String> prefixes = new TreeMap<>(PrefixedNames.WELL_KNOWN);
     private final Optional<String> base;
 
     public TermExpander(Map<String, String> declared, Optional<String> base) {
@@ -119,55 +112,12 @@ public final class TermExpander {
      * {@code :Order}.
      */
     public String abbreviate(String text) {
-        StringBuilder out = new StringBuilder(text.length());
-        int at = 0;
-        while (at < text.length()) {
-            char c = text.charAt(at);
-            int end = at + 1;
-            if (c == '<') {
-                int close = text.indexOf('>', at);
-                end = close < 0 ? text.length() : close + 1;
-                out.append(shortIri(text.substring(at, end)));
-            } else if (c == '"') {
-                end = literalEnd(text, at);
-                out.append(text, at, end);
-            } else {
-                out.append(c);
-            }
-            at = end;
-        }
-        return out.toString();
-    }
-
-    private String shortIri(String bracketed) {
-        if (bracketed.equals("<" + WELL_KNOWN.get("rdf") + "type>")) {
-            return "a";
-        }
-        for (Map.Entry<String, String> entry : prefixes.entrySet()) {
-            String start = "<" + entry.getValue();
-            if (bracketed.startsWith(start)) {
-                String local = bracketed.substring(start.length(), bracketed.length() - 1);
-                if (!local.isEmpty()
-                        && local.chars().allMatch(c -> Character.isLetterOrDigit(c) || c == '_' || c == '-')) {
-                    return entry.getKey() + ":" + local;
-                }
-            }
-        }
-        return bracketed;
+        return PrefixedNames.abbreviate(text, prefixes);
     }
 
     private boolean hasDeclaredPrefix(String text) {
         int colon = text.indexOf(':');
         return colon >= 0 && prefixes.containsKey(text.substring(0, colon)) && !text.startsWith("//", colon + 1);
-    }
-
-    /** Returns the offset after the closing quote of the literal at {@code start}. */
-    private static int literalEnd(String text, int start) {
-        int at = start + 1;
-        while (at < text.length() && text.charAt(at) != '"') {
-            at += text.charAt(at) == '\\' ? 2 : 1;
-        }
-        return Math.min(at + 1, text.length());
     }
 
     /** Splits a text into terms and expands each to N-Triples syntax. */
@@ -248,7 +198,7 @@ public final class TermExpander {
         }
 
         private String literal() {
-            int end = literalEnd(text, at);
+            int end = PrefixedNames.literalEnd(text, at);
             String quoted = text.substring(at, end);
             at = end;
             if (!text.startsWith("^^", at)) {

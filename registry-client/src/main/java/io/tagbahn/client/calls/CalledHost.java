@@ -13,7 +13,7 @@ import java.time.Duration;
  * @param remaining time left for the attempt; use it as the request's timeout and propagate it to the host
  * @param attempt the attempt number, starting at 0
  * @param distance 0 for the caller's own machine, 1 for its zone, 2 for its region, 3 for anywhere else
- * @param row for a SPARQL selector, the row that has placed the host's provider; otherwise empty
+ * @param row for a SPARQL selector, the row that has placed the host's provider, with the provider's version and whether it is a backup; otherwise empty
  */
 public record CalledHost(Instance instance, Duration remaining, int attempt, int distance, ProviderRow row) {
 

@@ -17,6 +17,7 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Tag;
 import io.tagbahn.router.Router;
+import io.tagbahn.router.RouterConfig;
 import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.SparqlSelector;
@@ -30,6 +31,7 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.net.URLEncoder;
@@ -165,6 +167,25 @@ final class RequestValuesTest {
 
     private static String rowOf(HttpResponse<String> response) {
         return String.join(" and ", response.headers().allValues("Tagbahn-Row"));
+    }
+
+    @Test
+    void accessLogHasTheProvidersVersionAndWhetherItWasABackup() throws IOException {
+        supplier("alpha", ":region :eu ; :fee 1 ; :seats 4");
+        supplier("beta", ":region :eu ; :fee 2 ; :seats 4");
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        router = fixture.router(
+                RouterConfig.defaults().withAccessLog(log), ProxyFixture.plain().withRoutes(fixture.routes(ROUTES)));
+        await().until(() -> get("/fixed").body().split("fee", -1).length == 3);
+
+        assertThat(get("/quiet?region=eu&party=1").body()).isEqualTo("alpha");
+        ProxyFixture.join(Objects.requireNonNull(servers.get("alpha")).close());
+        await().until(() -> get("/quiet?region=eu&party=1").body().equals("beta"));
+        router.close();
+
+        assertThat(log.toString(UTF_8))
+                .containsPattern("\"providerVersion\":\"urn:trip:alpha~d[-\\w]+\",\"backup\":false")
+                .containsPattern("\"providerVersion\":\"urn:trip:beta~d[-\\w]+\",\"backup\":true");
     }
 
     @Test

@@ -100,8 +100,7 @@ public final class RegistryFeed implements HostFeed, FeedStatus {
     public RegistryFeed(ClientEngine registry, CallTarget target, Policy policy, Duration gracePeriod) {
         this(registry, target, Optional.empty(), policy, gracePeriod, new TermWarningLog());
         if (this.target instanceof CallTarget.Selected) {
-            throw new InvalidArgument(
-                    "target", "the registry cannot run a SPARQL selector; pass a SemanticCopy and the selector");
+            throw new InvalidArgument("target", "a selector needs a SemanticCopy here; pass one with the selector");
         }
     }
 

@@ -21,7 +21,10 @@ import java.util.stream.Collectors;
  * @param rows the row of each selected host and backup
  */
 public record Ranking(
-        int limit, Map<InstanceId, String> providers, List<List<Instance>> backups, Map<InstanceId, ProviderRow> rows) {
+        int limit, Map<InstanceId, String> providers, List<List<Instance>> backups, Map<InstanceId, Offered> rows) {
+
+    /** A row with its tag, so that rankings differ if a host has the same row in another version of its description. */
+    public record Offered(String tag, ProviderRow row) {}
 
     /** The ranking of any target but a selector. */
     public static final Ranking NONE = new Ranking(Integer.MAX_VALUE, Map.of(), List.of());
@@ -36,13 +39,15 @@ public record Ranking(
     }
 
     public ProviderRow rowOf(Instance host) {
-        return rows.getOrDefault(host.id(), ProviderRow.NONE);
+        Offered offered = rows.get(host.id());
+        return offered == null ? ProviderRow.NONE : offered.row();
     }
 
     /** Returns this ranking with the rows of further hosts. A host under several matches gets the row of the first. */
     public Ranking withRowsOf(List<SemanticMatch> matches) {
-        Map<InstanceId, ProviderRow> all = new HashMap<>(rows);
-        matches.forEach(match -> match.instances().forEach(host -> all.putIfAbsent(host.id(), match.row())));
+        Map<InstanceId, Offered> all = new HashMap<>(rows);
+        matches.forEach(match ->
+                match.instances().forEach(host -> all.putIfAbsent(host.id(), new Offered(match.tag(), match.row()))));
         return new Ranking(limit, providers, backups, all);
     }
 

@@ -8,6 +8,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.semantics.internal.description.PrefixedNames;
 import io.tagbahn.semantics.internal.ranking.HostExplanation;
 import io.tagbahn.semantics.internal.ranking.HostJoin;
 import io.tagbahn.semantics.internal.ranking.HostSnapshot;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Explains one selection. That runs the query again for each of its conditions, so it blocks. */
@@ -100,7 +102,11 @@ final class SelectionReasons {
             lines.addAll(explain(found)
                     .lines(tagsByHost, hosts.tags().index().closure(), Optional.of(hosts.graph()), PredicateSet.ALL));
         }
-        return lines;
+        Map<String, String> prefixes = new TreeMap<>(best.ranking().selector().prefixes());
+        prefixes.putAll(PrefixedNames.WELL_KNOWN);
+        return lines.stream()
+                .map(line -> PrefixedNames.abbreviate(line, prefixes))
+                .toList();
     }
 
     UnselectedList ofUnselected() {

@@ -47,7 +47,7 @@ public record Inferred(SemanticAnswer examined, Optional<ProviderRanking> rankin
         List<SemanticMatch> matches = new ArrayList<>(providers.size());
         for (int position = 0; position < providers.size(); position++) {
             for (Offer offer : providers.get(position).offers()) {
-                ProviderRow row = ProviderRow.of(offer.row(), selector);
+                ProviderRow row = ProviderRow.of(offer.row(), selector, offer.tag(), /* isBackup= */ false);
                 matches.add(new SemanticMatch(offer.tag(), Degree.EXACT, position, List.of(), offer.hosts(), row));
             }
         }
@@ -68,14 +68,15 @@ public record Inferred(SemanticAnswer examined, Optional<ProviderRanking> rankin
             return Ranking.NONE.withRowsOf(examined.matches());
         }
         Map<InstanceId, String> names = HashMap.newHashMap(24);
-        Map<InstanceId, ProviderRow> rows = HashMap.newHashMap(24);
+        Map<InstanceId, Ranking.Offered> rows = HashMap.newHashMap(24);
         List<List<Instance>> backups = new ArrayList<>();
         List<List<RankedProvider>> tiers = ranking.orElseThrow().tiers();
         for (int tier = 0; tier < tiers.size(); tier++) {
             List<Instance> hosts = new ArrayList<>(2);
             for (RankedProvider provider : tiers.get(tier)) {
                 for (Offer offer : provider.offers()) {
-                    ProviderRow row = ProviderRow.of(offer.row(), selector);
+                    Ranking.Offered row = new Ranking.Offered(
+                            offer.tag(), ProviderRow.of(offer.row(), selector, offer.tag(), tier > 0));
                     for (Instance host : offer.hosts()) {
                         if (names.putIfAbsent(host.id(), provider.name()) == null) {
                             hosts.add(host);

@@ -46,7 +46,7 @@ public final class SavedRankings {
         for (int tier = 0; tier < tiers.size(); tier++) {
             for (RankedProvider provider : tiers.get(tier)) {
                 for (RankedProvider.Offer offer : provider.offers()) {
-                    ProviderRow row = ProviderRow.of(offer.row(), selector);
+                    ProviderRow row = ProviderRow.of(offer.row(), selector, offer.tag(), tier > 0);
                     matches.add(new SemanticMatch(
                             offer.tag(), Degree.EXACT, tier, List.of(provider.name()), offer.hosts(), row));
                 }
@@ -62,7 +62,8 @@ public final class SavedRankings {
         Map<InstanceId, String> providers = new HashMap<>();
         Map<Integer, List<Instance>> backups = new TreeMap<>();
         List<SemanticMatch> matches = client.cached(keyBeside(key))
-                .map(saved -> withValues(saved.result(), selector).matches())
+                .map(saved -> withValues(saved.result(), selector, /* hasTiers= */ true)
+                        .matches())
                 .orElse(List.of());
         for (SemanticMatch match : matches) {
             for (Instance host : match.instances()) {
@@ -80,9 +81,10 @@ public final class SavedRankings {
 
     /** Puts a selector's own values, which the file never has, into the rows of an answer that may come from there. */
     public static SemanticAnswer withValues(SemanticAnswer answer, HostQuery query) {
-        if (!(query instanceof SparqlSelector selector)) {
-            return answer;
-        }
+        return query instanceof SparqlSelector selector ? withValues(answer, selector, /* hasTiers= */ false) : answer;
+    }
+
+    private static SemanticAnswer withValues(SemanticAnswer answer, SparqlSelector selector, boolean hasTiers) {
         return SemanticAnswers.withMatches(
                 answer,
                 answer.matches().stream()
@@ -92,7 +94,8 @@ public final class SavedRankings {
                                 match.distance(),
                                 match.explanation(),
                                 match.instances(),
-                                ProviderRow.of(match.row()::terms, selector)))
+                                ProviderRow.of(
+                                        match.row()::terms, selector, match.tag(), hasTiers && match.distance() > 0)))
                         .toList());
     }
 }
