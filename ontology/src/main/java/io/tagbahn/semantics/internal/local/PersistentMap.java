@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.internal.local;
 
+import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -145,6 +147,34 @@ public final class PersistentMap<K, V> {
                 child(i).forEachDifference(other.child(i), action);
             }
         }
+    }
+
+    /** Returns a read-only view. Its entry set is a copy. */
+    public Map<K, V> asMap() {
+        return new AbstractMap<>() {
+            @Override
+            @SuppressWarnings("unchecked") // a key is only hashed and compared
+            public @Nullable V get(Object key) {
+                return find((K) key);
+            }
+
+            @Override
+            public boolean containsKey(Object key) {
+                return get(key) != null;
+            }
+
+            @Override
+            public int size() {
+                return PersistentMap.this.size();
+            }
+
+            @Override
+            public Set<Map.Entry<K, V>> entrySet() {
+                Map<K, V> copy = new HashMap<>();
+                PersistentMap.this.forEach(copy::put);
+                return Collections.unmodifiableMap(copy).entrySet();
+            }
+        };
     }
 
     public Editor<K, V> edit() {

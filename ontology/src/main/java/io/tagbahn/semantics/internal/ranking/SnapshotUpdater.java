@@ -8,6 +8,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.internal.closure.TermClosure;
 import io.tagbahn.semantics.internal.description.FactCounts;
 import io.tagbahn.semantics.internal.limits.MemoryBudget;
+import io.tagbahn.semantics.internal.local.PersistentMap;
 import io.tagbahn.semantics.internal.matching.TagIndex;
 import io.tagbahn.semantics.internal.reasoning.IncrementalReasoner;
 import io.tagbahn.semantics.internal.reasoning.TagReasoner;
@@ -49,15 +50,15 @@ public final class SnapshotUpdater {
     private Map<String, Boolean> changedFacts = new HashMap<>();
 
     /** Replaced with each change, because snapshots share it. */
-    private Map<String, List<Instance>> hostsByEntry = Map.of();
+    private PersistentMap<String, List<Instance>> hostsByEntry = PersistentMap.empty();
 
     private TagIndex index = TagIndex.empty(TermClosure.empty());
     private @Nullable TagReasoner concludedBy;
     private TagReasoner.@Nullable Conclusions conclusions;
 
-    /** Replaces the hosts by these. */
-    public void update(Collection<Host> current) {
-        Set<InstanceId> outdated = new HashSet<>(hosts.keySet());
+    /** Removes some known hosts, and adds others. A host that may have changed is among both. */
+    public void update(Collection<InstanceId> removed, Collection<Host> current) {
+        Set<InstanceId> outdated = new HashSet<>(removed);
         Map<String, List<Instance>> added = new HashMap<>();
         List<Host> changed = new ArrayList<>();
         for (Host host : current) {
@@ -85,7 +86,7 @@ public final class SnapshotUpdater {
 
     /** @param added has a key for each entry whose hosts change */
     private void updateEntries(Map<String, List<Instance>> added, Set<InstanceId> outdated) {
-        Map<String, List<Instance>> next = new HashMap<>(hostsByEntry);
+        PersistentMap.Editor<String, List<Instance>> next = hostsByEntry.edit();
         List<String> newTags = new ArrayList<>();
         List<String> goneTags = new ArrayList<>();
         added.forEach((entry, more) -> {
@@ -94,11 +95,7 @@ public final class SnapshotUpdater {
                             before.stream().filter(host -> !outdated.contains(host.id())), more.stream())
                     .sorted(Comparator.comparing(Instance::id))
                     .toList();
-            if (after.isEmpty()) {
-                next.remove(entry);
-            } else {
-                next.put(entry, after);
-            }
+            next.putOrRemove(entry, after, List::isEmpty);
             if (before.isEmpty() != after.isEmpty()) {
                 Tag tag = Tag.parse(entry);
                 if (!(tag instanceof ServiceName)) {
@@ -109,8 +106,8 @@ public final class SnapshotUpdater {
                 }
             }
         });
-        hostsByEntry = next;
-        index = index.withSpellings(newTags, goneTags).withNames(next::containsKey);
+        hostsByEntry = next.build();
+        index = index.withSpellings(newTags, goneTags).withNames(hostsByEntry::containsKey);
     }
 
     private void noteFact(String fact, boolean exists) {
@@ -145,7 +142,9 @@ public final class SnapshotUpdater {
             index = index.on(conclusions.closure());
         }
         return new HostSnapshot(
-                conclusions.graph().orElseThrow(), new ProviderTags(index, conclusions.descriptions()), hostsByEntry);
+                conclusions.graph().orElseThrow(),
+                new ProviderTags(index, conclusions.descriptions()),
+                hostsByEntry.asMap());
     }
 
     private List<String> factsOf(Instance host) {

@@ -30,7 +30,7 @@ final class InferredGraph {
     record State(HostSnapshot hosts, Set<String> factTerms, long bytesMax) {}
 
     private final SnapshotUpdater updater = new SnapshotUpdater();
-    private @Nullable RegistrationTables tables;
+    private RegistrationTables tables = RegistrationTables.EMPTY;
     private @Nullable TagReasoner reasoner;
     private @Nullable State state;
 
@@ -60,12 +60,12 @@ final class InferredGraph {
         }
         state = null;
         failure = null;
+        snapshot.tables().update(updater, tables, namespace);
         tables = snapshot.tables();
         reasoner = current;
         long indexBytes = (long) ENTRY_BYTES * tables.tagCount();
         long room = copyBytes - (snapshot.bytes() - bytes) - indexBytes;
         try {
-            updater.update(tables.hosts(namespace));
             HostSnapshot hosts = updater.snapshot(current, kept -> {
                 lastRun = new Allowance(kept, room, copyBytes);
                 return lastRun;

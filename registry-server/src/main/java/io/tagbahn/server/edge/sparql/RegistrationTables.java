@@ -4,45 +4,125 @@ package io.tagbahn.server.edge.sparql;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.semantics.internal.local.PersistentMap;
 import io.tagbahn.semantics.internal.ranking.SnapshotUpdater;
 import io.tagbahn.server.edge.sparql.DescribedResource.OfService;
 import io.tagbahn.server.listing.RegistrationView;
 import java.time.Instant;
+import java.util.AbstractCollection;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.jena.graph.Node;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The instances, services and tags of a snapshot. They are immutable, so the next snapshot takes over whatever has not changed.
  */
 final class RegistrationTables {
 
-    static final RegistrationTables EMPTY = new RegistrationTables(List.of(), Tags.of(List.of()));
+    static final RegistrationTables EMPTY = new RegistrationTables(List.of(), Tags.NONE);
 
     private static final int SERVICE_BYTES = 240;
 
-    /** The distinct tags of some instances, with the sums of their sizes. */
-    private record Tags(Map<String, DescribedTag> bySpelling, ResourceTable table, long bytes, long nodeBytes) {
+    /** A tag, and the number of times that instances have it. */
+    private record Counted(DescribedTag tag, int count) {}
 
-        static Tags of(List<DescribedInstance> instances) {
-            Map<String, DescribedTag> bySpelling = new LinkedHashMap<>();
-            long bytes = 0;
-            long nodeBytes = 0;
+    /** The distinct tags of some instances, with the sums of their sizes. */
+    private record Tags(PersistentMap<String, Counted> bySpelling, ResourceTable table, long bytes, long nodeBytes) {
+
+        static final Tags NONE =
+                new Tags(PersistentMap.empty(), new ResourceTable(List.of(), DescribedTag.PREDICATES), 0, 0);
+
+        /** @param tagLists those of all instances after the changes */
+        Tags with(Changes changes, List<List<DescribedTag>> tagLists) {
+            Map<String, Counted> deltas = new HashMap<>();
+            count(changes.added(), 1, deltas);
+            count(changes.removed(), -1, deltas);
+            PersistentMap.Editor<String, Counted> editor = bySpelling.edit();
+            long nextBytes = bytes;
+            long nextNodeBytes = nodeBytes;
+            for (Counted delta : deltas.values()) {
+                DescribedTag tag = delta.tag();
+                int before = bySpelling
+                        .getOrDefault(tag.spelling(), new Counted(tag, 0))
+                        .count();
+                int after = before + delta.count();
+                editor.putOrRemove(tag.spelling(), new Counted(tag, after), counted -> counted.count() == 0);
+                long sign = Integer.signum(after) - Integer.signum(before);
+                nextBytes += sign * tag.bytes();
+                nextNodeBytes += sign * tag.nodeBytes();
+            }
+            ResourceTable next = new ResourceTable(new DistinctTags(tagLists), DescribedTag.PREDICATES);
+            return new Tags(editor.build(), next, nextBytes, nextNodeBytes);
+        }
+
+        private static void count(List<DescribedInstance> instances, int step, Map<String, Counted> deltas) {
             for (DescribedInstance instance : instances) {
                 for (DescribedTag tag : instance.tags()) {
-                    if (bySpelling.putIfAbsent(tag.spelling(), tag) == null) {
-                        bytes += tag.bytes();
-                        nodeBytes += tag.nodeBytes();
-                    }
+                    deltas.merge(
+                            tag.spelling(), new Counted(tag, step), (sum, _) -> new Counted(tag, sum.count() + step));
                 }
             }
-            return new Tags(
-                    bySpelling, new ResourceTable(bySpelling.values(), DescribedTag.PREDICATES), bytes, nodeBytes);
+        }
+
+        Optional<DescribedTag> find(String spelling) {
+            return Optional.ofNullable(bySpelling.asMap().get(spelling)).map(Counted::tag);
+        }
+    }
+
+    /** The tags in the order of their first instances. They are listed on first use, because selectors never do that. */
+    private static final class DistinctTags extends AbstractCollection<DescribedTag> {
+        private final List<List<DescribedTag>> tagLists;
+        private @Nullable List<DescribedTag> listed;
+
+        DistinctTags(List<List<DescribedTag>> tagLists) {
+            this.tagLists = tagLists;
+        }
+
+        private synchronized List<DescribedTag> listed() {
+            if (listed == null) {
+                listed = tagLists.stream().flatMap(List::stream).distinct().toList();
+            }
+            return listed;
+        }
+
+        @Override
+        public Iterator<DescribedTag> iterator() {
+            return listed().iterator();
+        }
+
+        @Override
+        public int size() {
+            return listed().size();
+        }
+    }
+
+    /** The difference between two lists of instances. One that was read again is both removed and added. */
+    private record Changes(List<DescribedInstance> removed, List<DescribedInstance> added) {
+
+        /** Both lists must be sorted by id. */
+        static Changes between(List<DescribedInstance> before, List<DescribedInstance> after) {
+            Changes changes = new Changes(new ArrayList<>(), new ArrayList<>());
+            int next = 0;
+            for (DescribedInstance old : before) {
+                while (next < after.size() && after.get(next).id().compareTo(old.id()) < 0) {
+                    changes.added.add(after.get(next++));
+                }
+                if (next < after.size() && after.get(next).equals(old)) {
+                    next++;
+                } else {
+                    changes.removed.add(old);
+                }
+            }
+            changes.added.addAll(after.subList(next, after.size()));
+            return changes;
         }
     }
 
@@ -91,7 +171,18 @@ final class RegistrationTables {
 
     /** Returns the instances as lookups find them, with their tags. */
     List<SnapshotUpdater.Host> hosts(Namespace namespace) {
-        return sorted.stream()
+        return hostsOf(sorted, namespace);
+    }
+
+    /** Gives an updater that has the hosts of earlier tables those of these. */
+    void update(SnapshotUpdater updater, RegistrationTables earlier, Namespace namespace) {
+        Changes changes = Changes.between(earlier.sorted, sorted);
+        updater.update(
+                changes.removed().stream().map(DescribedInstance::id).toList(), hostsOf(changes.added(), namespace));
+    }
+
+    private static List<SnapshotUpdater.Host> hostsOf(List<DescribedInstance> instances, Namespace namespace) {
+        return instances.stream()
                 .map(each -> new SnapshotUpdater.Host(
                         each.registration().asLookedUp().withNamespace(namespace),
                         each.tags().stream().map(DescribedTag::spelling).toList()))
@@ -100,8 +191,7 @@ final class RegistrationTables {
 
     /** Returns the IRI of a tag, which need not be in these tables. */
     Node tag(String spelling) {
-        DescribedTag known = tags.bySpelling().get(spelling);
-        return known == null ? RegistryVocabulary.tag(spelling) : known.node();
+        return tags.find(spelling).map(DescribedTag::node).orElseGet(() -> RegistryVocabulary.tag(spelling));
     }
 
     /** Returns the approximate memory, with the indexes that have been built. */
@@ -145,8 +235,7 @@ final class RegistrationTables {
         }
 
         private DescribedTag addTag(String spelling) {
-            DescribedTag known = previous.tags.bySpelling().get(spelling);
-            DescribedTag tag = known == null ? new DescribedTag(spelling) : known;
+            DescribedTag tag = previous.tags.find(spelling).orElseGet(() -> new DescribedTag(spelling));
             addedBytes += tag.bytes();
             return tag;
         }
@@ -163,9 +252,11 @@ final class RegistrationTables {
         RegistrationTables build() {
             // This order decides that of a result without ORDER BY, which must not depend on the order of the changes.
             instances.sort(Comparator.comparing(DescribedInstance::id));
-            boolean hasSameTags = tagLists(instances).equals(tagLists(previous.sorted));
-            RegistrationTables tables =
-                    new RegistrationTables(instances, hasSameTags ? previous.tags : Tags.of(instances));
+            List<List<DescribedTag>> tagLists = tagLists(instances);
+            Tags tags = tagLists.equals(tagLists(previous.sorted))
+                    ? previous.tags
+                    : previous.tags.with(Changes.between(previous.sorted, instances), tagLists);
+            RegistrationTables tables = new RegistrationTables(instances, tags);
             checkSize(tables.dataBytes);
             return tables;
         }
