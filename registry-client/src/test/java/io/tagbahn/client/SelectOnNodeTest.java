@@ -170,12 +170,31 @@ final class SelectOnNodeTest {
         assertThat(select(api, ":USD", 2)).hasSize(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"HTTP, 5", "THRIFT, 150", "HTTP, 1200"})
+    void providerMayBeDrainedOnceItHasASuccessorForValuesThatAreNotRepeated(Api api, int values) throws Exception {
+        Registration acme = deploy(own, "acme", 1, "EUR", 1);
+        Registration dollars = deploy(own, "dollars", 3, "USD", 1);
+        await().untilAsserted(() -> assertThat(select(api, ":USD", 2)).hasSize(1));
+        for (int max = 2; max < 2 + values; max++) {
+            assertThat(select(api, ":EUR", max)).hasSize(1);
+        }
+        assertThat(select(api, ":USD", 3)).hasSize(1);
+        assertThat(isSafeToDrain(acme)).isFalse();
+
+        Registration globex = deploy(own, "globex", 2, "EUR", 2);
+
+        await().until(() -> isSafeToDrain(acme));
+        assertThat(isSafeToDrain(acme, globex)).isFalse();
+        assertThat(isSafeToDrain(dollars)).isFalse();
+    }
+
     @Test
     void valueThatMovesToAnotherNodeReplacesItsReport() {
         Registration acme = deploy(own, "acme", 1, "EUR", 1);
         awaitProviders(1);
-        deploy(own, "globex", 2, "EUR", 2);
         assertThat(isSafeToDrain(acme)).isFalse();
+        deploy(own, "globex", 2, "EUR", 2);
 
         await().untilAsserted(() -> assertThat(providersOf(post(cluster.node(1), body(CHEAPEST, EUROS))))
                 .hasSize(2));

@@ -220,6 +220,24 @@ public final class CallerLog {
         }
     }
 
+    /**
+     * Drops the selections that a caller has reported for a query between two times, but keeps their terms. A query with
+     * few values keeps its rows, because a later report replaces each.
+     */
+    public void outdate(CallerIdentity sender, long query, long sinceMillis, long untilMillis) {
+        long nowMillis = nowMillis();
+        for (Row row : values.rowsIfMany(named(sender, nowMillis), query, rows.keySet())) {
+            RecordedLookup lookup = row.snapshot(nowMillis);
+            if (lookup.answeredMillis() >= sinceMillis && lookup.answeredMillis() < untilMillis) {
+                rows.remove(row);
+                ValueRows.withoutSelection(lookup).ifPresent(this::add);
+                hasNewRows.set(true);
+            }
+        }
+        values.recount(rows.keySet());
+        index.retain(this::contains);
+    }
+
     /** Notes that an operator has knowingly left these callers without an instance. The rows may be those of other nodes. */
     public void waive(List<RecordedLookup> lookups) {
         lookups.forEach(lookup -> add(lookup).waived(nowMillis()));

@@ -61,6 +61,16 @@ public final class ValueRows {
         counts.putAll(current);
     }
 
+    /** Returns the rows with a query's selections, unless each of its values has a row of its own. */
+    List<Row> rowsIfMany(CallerIdentity caller, long id, Collection<Row> all) {
+        Optional<Query> query = Optional.of(new Query(caller, id, /* hasOnlyTerms= */ false));
+        List<Row> own = all.stream().filter(row -> queryOf(row).equals(query)).toList();
+        boolean hasShared = own.stream()
+                .anyMatch(row -> row.query() instanceof RecordedQuery.Inferred inferred
+                        && inferred.report().question().values().equals(OTHER_VALUES));
+        return hasShared || own.size() >= ROWS_MAX ? own : List.of();
+    }
+
     boolean hasExpired(Row row, long nowMillis) {
         return nowMillis - row.lastSeenMillis(nowMillis) > RETENTION.toMillis()
                 && queryOf(row).map(counts::get).orElse(0) > ROWS_MAX;
@@ -157,7 +167,7 @@ public final class ValueRows {
                 .anyMatch(tag -> !report.judged().lacksAnyOf(List.of(tag)));
     }
 
-    private static Optional<RecordedLookup> withoutSelection(RecordedLookup row) {
+    static Optional<RecordedLookup> withoutSelection(RecordedLookup row) {
         return Optional.of(onlyTerms(reportOf(row), reportOf(row).terms()))
                 .filter(report -> !report.terms().isEmpty())
                 .map(terms -> new RecordedLookup(

@@ -221,6 +221,13 @@ public final class CallerRecord {
                         sources.closure().get()::mentions));
     }
 
+    /** See {@link CallerLog#outdate}. */
+    public void outdate(Principal principal, CallContext context, long query, long sinceMillis, long untilMillis) {
+        context.origin()
+                .ifPresent(origin -> lookups.outdate(
+                        caller(principal, context, origin, MeaningSince.EVER), query, sinceMillis, untilMillis));
+    }
+
     public void found(Principal principal, CallContext context, RecordedQuery query, Supplier<Stream<Instance>> found) {
         lookups.found(principal.namespace(), context.fallback(), query, found);
     }

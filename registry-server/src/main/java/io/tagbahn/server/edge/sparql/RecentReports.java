@@ -50,17 +50,7 @@ final class RecentReports {
      * @param selectionHash covers the hosts, the graph and the providers that were found
      */
     void reportIfNew(SparqlSelector selector, int selectionHash, CallContext context, long nowNanos, Runnable report) {
-        Query query = new Query(
-                List.of(
-                        context.token().hashCode(),
-                        context.caller(),
-                        context.callerKind(),
-                        context.origin().map(Origin::api),
-                        context.origin().flatMap(Origin::address),
-                        context.namespace(),
-                        context.fallback()),
-                selector.text().hashCode(),
-                selector.hasTies());
+        Query query = new Query(callerOf(context), selector.text().hashCode(), selector.hasTies());
         // The record also protects the terms of the ontologies that are among the values.
         int outcomeHash = Objects.hash(
                 selectionHash,
@@ -72,6 +62,18 @@ final class RecentReports {
             report.run();
             note(row, new Sent(outcomeHash, nowNanos));
         }
+    }
+
+    /** Returns the parts of a context that tell callers apart. */
+    static List<Object> callerOf(CallContext context) {
+        return List.of(
+                context.token(),
+                context.caller(),
+                context.callerKind(),
+                context.origin().map(Origin::api),
+                context.origin().flatMap(Origin::address),
+                context.namespace(),
+                context.fallback());
     }
 
     private synchronized Row rowOf(Query query, int valuesHash, int outcomeHash) {

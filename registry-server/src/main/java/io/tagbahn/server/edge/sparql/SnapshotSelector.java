@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.tagbahn.model.Availability;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.CallerKind;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -13,6 +14,7 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Literal;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.Term;
 import io.tagbahn.semantics.Ontology;
@@ -73,6 +75,7 @@ final class SnapshotSelector {
     private final Reasoning reasoning;
     private final SelectionReports reports;
     private final RecentReports recent;
+    private final RememberedValues remembered;
     private final Cache<String, Parsed> parsed = Caffeine.newBuilder()
             .executor(Runnable::run)
             .maximumWeight(PARSED_CHARS_MAX)
@@ -82,7 +85,13 @@ final class SnapshotSelector {
     private SoftReference<Compiled> compiled = new SoftReference<>(null);
 
     SnapshotSelector(
-            Services services, RegistryReader reader, SparqlTerms config, LongSupplier ticker, InstantSource clock) {
+            Services services,
+            RegistryReader reader,
+            RememberedValues remembered,
+            SparqlTerms config,
+            LongSupplier ticker,
+            InstantSource clock) {
+        this.remembered = remembered;
         this.services = services;
         this.reader = reader;
         this.config = config;
@@ -100,17 +109,9 @@ final class SnapshotSelector {
 
     SelectionService.Result select(
             SelectionService.Request request, CopyService.SearchOrder order, CallContext context, Budget budget) {
-        Parsed query = parsed.get(
-                request.query(),
-                text -> new Parsed(SparqlSelector.parse(text).forCalls(), ConcurrentHashMap.newKeySet()));
+        Parsed query = parse(request);
         SparqlSelector selector = bind(query.selector(), request);
-        SparqlSelector timed = selector.at(clock);
-        List<Found> searched = new ArrayList<>();
-        for (Namespace namespace : order.namespaces()) {
-            if (searched.isEmpty() || searched.getLast().availability() != Availability.CONFIRMED) {
-                searched.add(search(namespace, timed, context, budget));
-            }
-        }
+        List<Found> searched = search(selector, order, context, budget);
         Found best = Availability.firstBest(searched, Found::availability);
         Namespace own = order.namespaces().getFirst();
         if (!selector.query().negatedIris().isEmpty() && !query.checkedIn().contains(own)) {
@@ -133,7 +134,14 @@ final class SnapshotSelector {
         long nowNanos = ticker.getAsLong();
         int selectionHash = searched.stream().map(Found::selectionHash).toList().hashCode();
         recent.reportIfNew(
-                selector, selectionHash, context, nowNanos, () -> record(selector, searched, best, context, budget));
+                selector,
+                selectionHash,
+                context,
+                nowNanos,
+                () -> record(selector, searched, context, budget, Duration.ZERO));
+        if (context.callerKind() != CallerKind.PERSON) {
+            remembered.remember(request, context, factsOf(searched));
+        }
         long ageNanos = searched.stream()
                 .mapToLong(found -> found.snapshot().ageNanos(nowNanos))
                 .max()
@@ -145,6 +153,62 @@ final class SnapshotSelector {
                 unselected,
                 degradedReason(order, searched, best),
                 Duration.ofNanos(ageNanos));
+    }
+
+    /** Returns a hash that identifies the facts on which a selection would rest now. */
+    int factsOf(SelectionService.Request request, CallContext context, Budget budget) {
+        return factsOf(searchAgain(request, context, budget));
+    }
+
+    private static int factsOf(List<Found> searched) {
+        return searched.stream()
+                .map(found -> System.identityHashCode(found.state().hosts().graph()))
+                .toList()
+                .hashCode();
+    }
+
+    /** Reports what an earlier request would select now. */
+    void repeat(SelectionService.Request request, CallContext context, Budget budget, Duration idle) {
+        record(bind(parse(request).selector(), request), searchAgain(request, context, budget), context, budget, idle);
+    }
+
+    /** Drops the reports that this node has made between two times for a request's query, whatever their values. */
+    void outdate(
+            SelectionService.Request request, CallContext context, Budget budget, long sinceMillis, long untilMillis) {
+        long query = reports.cutoff(bind(parse(request).selector(), request))
+                .question()
+                .id();
+        BlockingCalls.await(
+                services.callers().outdate(query, sinceMillis, untilMillis, context), RegistryReader.left(budget));
+    }
+
+    private List<Found> searchAgain(SelectionService.Request request, CallContext context, Budget budget) {
+        CopyService.SearchOrder order =
+                BlockingCalls.await(services.copies().searchOrder(context.inBackground()), RegistryReader.left(budget));
+        List<Found> searched = search(bind(parse(request).selector(), request), order, context, budget);
+        if (degradedReason(order, searched, Availability.firstBest(searched, Found::availability))
+                != DegradedReason.NONE) {
+            throw new NotReady("a degraded selection must not replace a report", Optional.empty());
+        }
+        return searched;
+    }
+
+    private Parsed parse(SelectionService.Request request) {
+        return parsed.get(
+                request.query(),
+                text -> new Parsed(SparqlSelector.parse(text).forCalls(), ConcurrentHashMap.newKeySet()));
+    }
+
+    private List<Found> search(
+            SparqlSelector selector, CopyService.SearchOrder order, CallContext context, Budget budget) {
+        SparqlSelector timed = selector.at(clock);
+        List<Found> searched = new ArrayList<>();
+        for (Namespace namespace : order.namespaces()) {
+            if (searched.isEmpty() || searched.getLast().availability() != Availability.CONFIRMED) {
+                searched.add(search(namespace, timed, context, budget));
+            }
+        }
+        return searched;
     }
 
     /**
@@ -315,7 +379,9 @@ final class SnapshotSelector {
                 .sum();
     }
 
-    private void record(SparqlSelector selector, List<Found> searched, Found best, CallContext context, Budget budget) {
+    private void record(
+            SparqlSelector selector, List<Found> searched, CallContext context, Budget budget, Duration idle) {
+        Found best = Availability.firstBest(searched, Found::availability);
         List<RankedProvider.Offer> offers = best.ranking().selected().stream()
                 .flatMap(provider -> provider.offers().stream())
                 .filter(offer -> offer.hosts().stream().anyMatch(Instance::canTakeCalls))
@@ -330,7 +396,7 @@ final class SnapshotSelector {
                     context.token().orElse(""));
         }
         var delivery = new SelectionReport.Delivery(
-                content.report(), content.services(), Duration.ZERO, OptionalLong.of(clock.millis()));
+                content.report(), content.services(), idle, OptionalLong.of(clock.millis()));
         Duration left = RegistryReader.left(budget);
         BlockingCalls.await(services.callers().report(delivery, context.withDeadline(left)), left);
     }

@@ -58,6 +58,10 @@ public final class Gateway {
         return guard.epochMillis();
     }
 
+    public void outdateReports(long query, long sinceMillis, long untilMillis) {
+        guard.callers().outdate(caller, context, query, sinceMillis, untilMillis);
+    }
+
     /** Records that the caller reads everything from a copy that it shares with others. */
     public void readsCopy() {
         guard.callers().asked(caller, context, RecordedQuery.Everything.WITH_CONCEPTS);

@@ -35,6 +35,14 @@ public final class CallersService {
         });
     }
 
+    /** See {@link io.tagbahn.server.callers.CallerLog#outdate}. */
+    public CompletionStage<Void> outdate(long query, long sinceMillis, long untilMillis, CallContext context) {
+        return guard.read(context, Permissions.READ, (deadlineNanos, gateway) -> {
+            gateway.outdateReports(query, sinceMillis, untilMillis);
+            return CompletableFuture.completedFuture(null);
+        });
+    }
+
     /** Returns whether a node that responds has a report of a question from the request's namespace. */
     public CompletionStage<Boolean> hasReport(SelectionReport.Question question, CallContext context) {
         return guard.admit(
