@@ -193,6 +193,11 @@ test('among many providers, those that come closest are listed first', async () 
   assert.deepEqual((await cells('Not selected')).slice(0, 2).map(row => row[0]), [':bank201', ':bank202']);
   await page.getByText('200 of 209').waitFor();
   await page.locator('[aria-label=Properties]').getByText('and others').waitFor();
+
+  await queryField().fill(CHEAPEST.replace('{', '{ VALUES ?provider { :bank99 }'));
+  await select({ currency: ':CHF' });
+  assert.match((await cells('Not selected'))[0].join(' '), /^:bank99 fails .* = :GBP/);
+  await page.getByText('pattern with VALUES ?provider { … }').waitFor();
 });
 
 test('an empty answer has its reason without a request for it, unless that would take much work', async () => {
@@ -210,4 +215,46 @@ test('the providers are shown even if their reasons cannot be found', async t =>
   await select({ currency: ':EUR' });
   assert.equal((await cells('Providers')).length, 2);
   assert.match(await page.locator('section', { hasText: 'Not selected' }).getByRole('alert').textContent(), /request failed/);
+});
+
+test('a provider without a name is shown as its service', async () => {
+  await succeed('PUT', '/v1/namespaces/unnamed', {});
+  await register('vandelay', `${PREFIX} <> a :payment ; :offers [ :currency :EUR ; :fee 0.1 ] .`, 'unnamed');
+  await open(CHEAPEST, 'unnamed');
+  await select({ currency: ':EUR' });
+  assert.equal((await cells('Providers'))[0][1], 'vandelay');
+});
+
+test('the properties are read again after a failure, and the focus stays in its field', async t => {
+  await page.route('**/v1/sparql', route => route.abort());
+  t.after(() => page.unrouteAll());
+  await visit(page, `${node.url}#/select?${new URLSearchParams({ query: CHEAPEST })}`);
+  const failure = page.locator('[aria-label=Properties]').getByRole('alert');
+  await failure.waitFor();
+  await page.getByLabel('?currency').focus();
+  await page.keyboard.type(':E');
+  await page.unrouteAll();
+  await page.locator('[aria-label=Properties] dl').waitFor();
+  await page.keyboard.type('UR');
+  assert.equal(await page.getByLabel('?currency').inputValue(), ':EUR');
+  assert.equal(await failure.count(), 0);
+});
+
+test('the properties are read again with each selection', async () => {
+  await succeed('PUT', '/v1/namespaces/empty', {});
+  await visit(page, `${node.url}#/select?${new URLSearchParams({ query: CHEAPEST, ns: 'empty' })}`);
+  await page.getByText('No provider has registered a description.').waitFor();
+  await register('acme', await example('acme.ttl'), 'empty');
+  await select({ currency: ':EUR' });
+  await page.locator('[aria-label=Properties]').getByText(':settlementDays').waitFor();
+});
+
+test('a node without SPARQL names the setting', async () => {
+  const other = await TestingNode.start('dns.listen=off', 'sparql.enabled=false');
+  try {
+    await visit(page, other.url + '#/select');
+    assert.match(await page.locator('[aria-label=Properties]').getByRole('alert').textContent(), /sparql\.enabled=true/);
+  } finally {
+    await other.stop();
+  }
 });

@@ -11,7 +11,7 @@ const XSD = 'http://www.w3.org/2001/XMLSchema#';
 const TEXT_ORDER = new Intl.Collator('en', { numeric: true });
 
 /** The registry names the nodes of a description after its digest. */
-const GENERATED = /~[dh][0-9a-f]{20}-\d/;
+export const GENERATED = /~[dh][0-9a-f]{20}-\d/;
 
 /**
  * @param {string} ns
@@ -22,7 +22,13 @@ const GENERATED = /~[dh][0-9a-f]{20}-\d/;
 async function rowsOf(ns, query, signal) {
   const body = 'PREFIX tb: <https://tagbahn.io/ns#> ' + query;
   const options = { query: ns === namespace() ? {} : { ns }, body, type: 'application/sparql-query', accept: 'application/sparql-results+json', signal };
-  return (await call('POST', '/v1/sparql', options)).results.bindings;
+  try {
+    return (await call('POST', '/v1/sparql', options)).results.bindings;
+  } catch (error) {
+    throw error instanceof Problem && error.type === 'no-such-path'
+      ? new Problem(error.status, { title: 'SPARQL is turned off', detail: 'Start the node with sparql.enabled=true.' })
+      : error;
+  }
 }
 
 /**

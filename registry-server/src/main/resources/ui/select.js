@@ -7,12 +7,13 @@ import { checkbox, form, input, newId, remember, restartable, whenTyped } from '
 import { instanceButton } from './instances.js';
 import { hostPort } from './labels.js';
 import { fallbackNote, namespaceOf } from './namespaces.js';
-import { readProperties, showProperties, startingQuery } from './properties.js';
+import { GENERATED, readProperties, showProperties, startingQuery } from './properties.js';
 import { abbreviator, variablesOf } from './sparql.js';
 import { paged } from './table.js';
 import { Trouble, degradedNote } from './ui.js';
 
 const INSTANCES_SHOWN_MAX = 10;
+const RETRY_MILLIS = 3_000;
 
 /** @type {Content} */
 export const select = {
@@ -34,6 +35,25 @@ export const select = {
         showProperties(listing, suggestions, properties, abbreviator(text.value));
       }
     };
+    /** @type {(delayMillis?: number) => void} */
+    const refresh = restartable(signal, async own => {
+      try {
+        properties = await readProperties(own);
+        trouble.show(null);
+        if (document.activeElement !== text) {
+          text.value ||= startingQuery(properties);
+        }
+        adapt();
+      } catch (error) {
+        if (own.aborted) {
+          return;
+        }
+        trouble.show(error);
+        if (error instanceof Problem && (error.status === 0 || error.retryAfterMillis)) {
+          refresh(Math.max(RETRY_MILLIS, error.retryAfterMillis ?? 0));
+        }
+      }
+    });
     // The values may be private, so they stay out of the address and the history.
     const keep = () => remember('select', { query: text.value, ties: withTies ? 'true' : '' });
     const run = restartable(signal, own => showSelection(results, { query: text.value, values: values.read(), withTies }, own, signal, () => run()));
@@ -42,6 +62,7 @@ export const select = {
     const submit = () => {
       keep();
       run();
+      refresh();
     };
     const ties = checkbox('With ties', withTies, checked => {
       withTies = checked;
@@ -54,13 +75,7 @@ export const select = {
         results),
       h('section', { 'aria-label': 'Properties' }, h('h2', null, 'What providers state'), trouble.element, listing)));
     adapt();
-    readProperties(signal).then(found => {
-      properties = found;
-      if (document.activeElement !== text) {
-        text.value ||= startingQuery(found);
-      }
-      adapt();
-    }, error => signal.aborted || trouble.show(error));
+    refresh();
   },
 };
 
@@ -80,8 +95,11 @@ class ValueFields {
 
   /** @param {string[]} names */
   show(names) {
-    this.names = names;
     this.element.hidden = names.length === 0;
+    if (names.join() === this.names.join()) {
+      return; // a field that is moved loses the focus
+    }
+    this.names = names;
     put(this.line, names.map(name => {
       const control = this.controls.get(name) ?? input('', { list: this.list });
       this.controls.set(name, control);
@@ -146,10 +164,15 @@ async function showSelection(root, request, own, signal, changed) {
 function ranking({ values }, { providers, diagnostics, degraded, degradedReason, ageMillis }, short, list) {
   const ranked = providers.map((each, i) => ({ ...each, rank: i + 1, terms: new Map(Object.entries(each.row)) }));
   const variables = [...new Set(ranked.flatMap(each => [...each.terms.keys()]))];
+  /** @type {(provider: typeof ranked[number], name: string) => string} */
+  const textOf = ({ terms, instances }, name) => {
+    const term = terms.get(name) ?? '';
+    return name === 'provider' && GENERATED.test(term) ? instances[0].service : short(term);
+  };
   /** @type {Table<typeof ranked[number]>} */
   const table = new Table('Providers', [
     { head: 'Rank', cell: each => [each.rank, ' ', pill(each.backup ? 'backup' : 'selected')] },
-    ...variables.map(name => ({ head: '?' + name, cell: (/** @type {typeof ranked[number]} */ each) => said(short(each.terms.get(name) ?? '')) })),
+    ...variables.map(name => ({ head: '?' + name, cell: (/** @type {typeof ranked[number]} */ each) => said(textOf(each, name)) })),
     { head: 'Instances', cell: each => list(each.instances, each.instances.length) },
   ], each => String(each.rank), 'No provider is selected.');
   const rows = paged(table);
@@ -182,5 +205,5 @@ function reasons({ unselected = [], unselectedTotal = 0, whyNoReasons }, short, 
   table.show(unselected);
   return h('section', null, h('h2', null, 'Not selected'), whyNoReasons ? trouble.element : table.element,
     unselectedTotal > unselected.length && h('p', { class: 'note' },
-      `These are the ${count(unselected.length)} of ${count(unselectedTotal)} that come closest. For another, add FILTER (?provider = …) to the query.`));
+      `These are the ${count(unselected.length)} of ${count(unselectedTotal)} that come closest. For another, start the query’s pattern with VALUES ?provider { … }.`));
 }
