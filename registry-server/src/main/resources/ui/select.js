@@ -171,7 +171,7 @@ function ranking({ values }, { providers, diagnostics, degraded, degradedReason,
   };
   /** @type {Table<typeof ranked[number]>} */
   const table = new Table('Providers', [
-    { head: 'Rank', cell: each => [each.rank, ' ', pill(each.backup ? 'backup' : 'selected')] },
+    { head: 'Order', cell: each => [each.rank, ' ', pill(each.backup ? 'backup' : 'selected')] },
     ...variables.map(name => ({ head: '?' + name, cell: (/** @type {typeof ranked[number]} */ each) => said(textOf(each, name)) })),
     { head: 'Instances', cell: each => list(each.instances, each.instances.length) },
   ], each => String(each.rank), 'No provider is selected.');

@@ -67,12 +67,16 @@ public final class ResponseMemory implements AutoCloseable {
      * @throws InvalidArgument if this response alone is too large
      */
     public synchronized void add(long more) {
+        reserve(bytes + more);
         bytes += more;
-        long needed = bytes - FREE_BYTES - reserved;
+    }
+
+    private void reserve(long total) {
+        long needed = total - FREE_BYTES - reserved;
         if (needed <= 0 || closed) {
             return;
         }
-        if (bytes > pool.bytesMax()) {
+        if (total > pool.bytesMax()) {
             throw new InvalidArgument(
                     "query",
                     "the " + pool.user() + " would need more than " + pool.bytesMax() + " bytes, " + pool.share()

@@ -77,6 +77,10 @@ class SelectionFloodIT {
     private static List<Flood> floods() {
         String comment = "# \u20ac" + "a".repeat(50_000);
         String numbers = "VALUES ?a { %1$s } VALUES ?b { %1$s } VALUES ?c { %1$s } ".formatted(repeated(100, "%d"));
+        String pairs = "VALUES ?t { '%s' } VALUES ?a { %2$s } VALUES ?b { %2$s } "
+                .formatted("a".repeat(2_000), repeated(40, "%d"));
+        String streamed =
+                "VALUES ?c { 1 2 3 4 } ?i <https://tagbahn.io/ns#port> ?a . ?j <https://tagbahn.io/ns#port> ?b . ";
         return List.of(
                 new Flood("new IRIs", 120, i -> cheapest(DIFFERS, ":x" + SECRET + i), ANSWERED),
                 new Flood(
@@ -134,6 +138,19 @@ class SelectionFloodIT {
                         _ -> new SelectQuery("SELECT * { " + numbers + "VALUES ?d { '" + "a".repeat(1_000) + "' } }"),
                         "result exceeds|" + TOO_LARGE),
                 new Flood(
+                        "large values in the best rows",
+                        2,
+                        _ -> new SelectQuery("SELECT * { " + pairs
+                                + repeated(8, "BIND (CONCAT(STR(?a), ?t, ?t) AS ?v%d)") + " } ORDER BY ?a LIMIT 999"),
+                        TOO_LARGE),
+                new Flood(
+                        "values and rows that are not kept",
+                        1,
+                        _ -> new SelectQuery(
+                                "SELECT ?k { " + streamed + "MINUS { VALUES ?a { 1 } } BIND (CONCAT(STR(?a), '"
+                                        + "a".repeat(120) + "') AS ?k) } ORDER BY ?k LIMIT 3"),
+                        ANSWERED),
+                new Flood(
                         "endless queries",
                         4,
                         i -> select(
@@ -155,7 +172,7 @@ class SelectionFloodIT {
 
     @Test
     void nodeKeepsItsLeasesAndRevealsNoValue(@TempDir Path folder) throws IOException {
-        try (SmallHeapNode node = new SmallHeapNode(folder, 128).awaitReady();
+        try (SmallHeapNode node = new SmallHeapNode(folder, 128, "sparql.time=10m").awaitReady();
                 TestingCaller thrift = new TestingCaller(node.address(), PATIENCE);
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             thrift.putOntology("urn:ship", Carriers.VOCABULARY);

@@ -61,6 +61,8 @@ final class BoundedExecutor extends OpExecutor {
         PASSED,
         /** All rows are kept in memory. */
         KEPT,
+        /** Rows are streamed past those of a join's other side. */
+        JOINED,
         /** One row per group is kept in memory. */
         GROUPED
     }
@@ -68,14 +70,25 @@ final class BoundedExecutor extends OpExecutor {
     /** The variables that the parent operation groups by. */
     private List<Var> groupedBy = List.of();
 
+    /** The side that the parent operation streams, if it is a join. */
+    private @Nullable Op streamed;
+
     BoundedExecutor(ExecutionContext context, Budget budget) {
         super(context);
         this.budget = budget;
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // both sides of a join may be equal
     protected QueryIterator exec(Op operation, QueryIterator input) {
         Use byParent = use;
+        Op streamedByParent = streamed;
+        streamed = switch (operation) {
+            case OpJoin join -> join.getRight();
+            case OpLeftJoin join -> join.getLeft();
+            case OpMinus minus -> minus.getLeft();
+            default -> null;
+        };
         List<Var> groupedByParent = groupedBy;
         use = useBy(operation);
         groupedBy = operation instanceof OpGroup group ? group.getGroupVars().getVars() : List.of();
@@ -85,8 +98,9 @@ final class BoundedExecutor extends OpExecutor {
         }
         use = byParent;
         groupedBy = groupedByParent;
+        streamed = streamedByParent;
         // DISTINCT keeps exactly the rows that it emits.
-        Use own = operation instanceof OpDistinct ? Use.KEPT : byParent;
+        Use own = operation instanceof OpDistinct ? Use.KEPT : operation == streamed ? Use.JOINED : byParent;
         return new Rows(rows, budget, own, groupedByParent);
     }
 
@@ -177,6 +191,8 @@ final class BoundedExecutor extends OpExecutor {
             Binding row = super.moveToNextBinding();
             if (use == Use.KEPT || (use == Use.GROUPED && isNewGroup(row))) {
                 budget.retainRow(row.size());
+            } else if (use == Use.JOINED) {
+                budget.countRow();
             }
             return row;
         }

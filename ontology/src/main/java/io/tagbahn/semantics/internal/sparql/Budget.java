@@ -63,6 +63,13 @@ public final class Budget {
     private long retainedRows;
     private long chars;
     private long valuesSinceLastRow;
+
+    // Together, these bound the computed values that are still in memory.
+    private long constantChars = Long.MAX_VALUE;
+    private long keptRows = 1;
+    private long functions;
+    private long longestValue;
+
     private long retainedBytes;
     private long reservedBytes = RESERVATION_BYTES;
     private @Nullable RegistryException failure;
@@ -148,8 +155,11 @@ public final class Budget {
         PropertyFunctionRegistry.set(context, new PropertyFunctionRegistry());
         QC.setFactory(context, execution -> new BoundedExecutor(execution, this));
         BoundedFunctions functions = new BoundedFunctions(this);
-        RewriteFactory optimizer = where -> operation ->
-                new MeteredValues(this).metered(optimizers.create(where).rewrite(functions.bound(operation)));
+        RewriteFactory optimizer = where -> operation -> {
+            var optimized = optimizers.create(where).rewrite(functions.bound(operation));
+            constantChars = chars;
+            return new MeteredValues(this).metered(optimized);
+        };
         context.set(ARQConstants.sysOptimizerFactory, optimizer);
         return context;
     }
@@ -207,11 +217,17 @@ public final class Budget {
 
     /** Call for every row kept in memory, with its number of values. */
     public void retainRow(int width) {
-        step();
+        keptRows++;
         retainBytes(ROW_BYTES
                 + (long) SHARED_VALUE_BYTES * width
                 + COMPUTED_VALUE_BYTES * Math.min(width, valuesSinceLastRow));
         valuesSinceLastRow = 0;
+        countRow();
+    }
+
+    /** Call for every row of a join's other side, which counts against the limit on rows, but takes no memory. */
+    void countRow() {
+        step();
         if (++retainedRows > rowsMax) {
             throw fail(new InvalidArgument(
                     "query",
@@ -227,8 +243,25 @@ public final class Budget {
         reserve(0);
     }
 
+    /** Call if ARQ may keep the computed values of this many further rows. */
+    void mayKeepRows(int rows) {
+        keptRows += rows;
+    }
+
+    /** Call for every function of the query. */
+    void addFunction() {
+        functions++;
+    }
+
+    /** A selector also keeps values outside of ARQ's rows. Elsewhere, a row holds at most one value of each function. */
+    private long liveChars() {
+        return isolatesRows
+                ? chars
+                : (long) Math.min(chars, constantChars + (double) keptRows * functions * longestValue);
+    }
+
     private void reserve(long temporaryChars) {
-        long missing = retainedBytes + Character.BYTES * (chars + temporaryChars) - reservedBytes;
+        long missing = retainedBytes + Character.BYTES * (liveChars() + temporaryChars) - reservedBytes;
         if (missing > 0) {
             try {
                 memory.accept(missing + RESERVATION_BYTES);
@@ -258,6 +291,7 @@ public final class Budget {
     void retainChars(long length) {
         chars += length;
         valuesSinceLastRow++;
+        longestValue = Math.max(longestValue, length);
         checkTotal(0);
     }
 

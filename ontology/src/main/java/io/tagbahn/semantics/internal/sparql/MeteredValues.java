@@ -77,6 +77,9 @@ final class MeteredValues extends StringValues {
         }
         // Jena retains the labels passed to BNODE.
         boolean remembers = function.getFunctionSymbol().getSymbol().equalsIgnoreCase("bnode");
+        if (remembers) {
+            budget.mayKeepRows(Integer.MAX_VALUE);
+        }
         return metered(super.transform(function, remembers ? retained(argument) : argument));
     }
 
@@ -177,6 +180,7 @@ final class MeteredValues extends StringValues {
         // Jena's walker skips the sort conditions of a top-N operation.
         @Override
         public Op transform(OpTopN top, Op rows) {
+            budget.mayKeepRows(top.getLimit());
             List<SortCondition> conditions = new ArrayList<>();
             for (SortCondition condition : top.getConditions()) {
                 Expr key = Walker.transform(condition.getExpression(), this, MeteredValues.this);
@@ -193,6 +197,7 @@ final class MeteredValues extends StringValues {
         Metered(Expr function, boolean isRetained) {
             super(function, isRetained ? "kept" : "made");
             this.isRetained = isRetained;
+            budget.addFunction();
         }
 
         @Override

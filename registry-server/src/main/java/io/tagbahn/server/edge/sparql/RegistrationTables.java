@@ -55,7 +55,7 @@ final class RegistrationTables {
                         .count();
                 int after = before + delta.count();
                 editor.putOrRemove(tag.spelling(), new Counted(tag, after), counted -> counted.count() == 0);
-                long sign = Integer.signum(after) - Integer.signum(before);
+                int sign = Integer.signum(after) - Integer.signum(before);
                 nextBytes += sign * tag.bytes();
                 nextNodeBytes += sign * tag.nodeBytes();
             }

@@ -5,6 +5,7 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.server.service.lookup.SelectionService.Request;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,11 +56,13 @@ final class RememberedValues {
     private final InstantSource clock;
     private final SequencedMap<List<Object>, Asker> askers = new LinkedHashMap<>();
     private long bytes;
-    private long completeSinceMillis;
+
+    /** By the hash of a query, so that forgetting one caller affects few other queries. */
+    private final long[] completeSinceMillis = new long[256];
 
     RememberedValues(InstantSource clock) {
         this.clock = clock;
-        this.completeSinceMillis = clock.millis();
+        Arrays.fill(completeSinceMillis, clock.millis());
     }
 
     /** @param facts identifies the facts on which the selection rests */
@@ -96,10 +99,14 @@ final class RememberedValues {
         return sum;
     }
 
-    /** Drops values that still count, so that no review may outdate the reports up to now. */
+    /** Drops values that still count, so that no review may outdate the reports of their query up to now. */
     synchronized void forget(Asker asker) {
         remove(asker);
-        completeSinceMillis = clock.millis() + 1;
+        completeSinceMillis[slotOf(asker)] = clock.millis() + 1;
+    }
+
+    private int slotOf(Asker asker) {
+        return Math.floorMod(asker.query.hashCode(), completeSinceMillis.length);
     }
 
     private void remove(Asker asker) {
@@ -108,9 +115,9 @@ final class RememberedValues {
         }
     }
 
-    /** Returns the time since which every report of this node belongs to a caller that is remembered. */
-    synchronized long completeSinceMillis() {
-        return completeSinceMillis;
+    /** Returns the time since which every report of a query on this node belongs to a caller that is remembered. */
+    synchronized long completeSinceMillis(Asker asker) {
+        return completeSinceMillis[slotOf(asker)];
     }
 
     /** Returns the callers of each query. Replicas of a service are separate here, but share their rows in the record. */

@@ -87,7 +87,7 @@ final class ValueReview implements Runnable {
             }
             for (int i = 0; i < askers.size(); i++) {
                 Use last = remembered.usesOf(askers.get(i), 1).getFirst();
-                long sinceMillis = remembered.completeSinceMillis();
+                long sinceMillis = remembered.completeSinceMillis(askers.get(i));
                 runAs(
                         askers.get(i),
                         last,
