@@ -255,9 +255,8 @@ public final class Budget {
 
     /** A selector also keeps values outside of ARQ's rows. Elsewhere, a row holds at most one value of each function. */
     private long liveChars() {
-        return isolatesRows
-                ? chars
-                : (long) Math.min(chars, constantChars + (double) keptRows * functions * longestValue);
+        double bound = (double) constantChars + (double) keptRows * (double) functions * (double) longestValue;
+        return isolatesRows ? chars : Math.min(chars, (long) bound);
     }
 
     private void reserve(long temporaryChars) {
