@@ -185,7 +185,7 @@ final class RandomMarket {
         String query = oneOf(QUERIES);
         LocalDate day = FIRST_DAY.plusDays(random.nextInt(5));
         OffsetDateTime time = day.atTime(random.nextInt(24), 30).atOffset(ZoneOffset.ofHours(random.nextInt(-9, 10)));
-        BigDecimal max = BigDecimal.valueOf(5 * random.nextInt(10), 2);
+        BigDecimal max = BigDecimal.valueOf(5L * random.nextInt(10), 2);
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("currency", new Iri(NS + oneOf(CURRENCIES)));
         values.put("max", oneOf(List.<Object>of(max, max.doubleValue(), 1e-7)));

@@ -65,7 +65,7 @@ final class SelectionReasons {
                 reasons.add(place + "providers match, but none of their instances can take calls");
             }
         }
-        return reasons;
+        return List.copyOf(reasons);
     }
 
     private Optional<String> lastCondition(Found found) {
