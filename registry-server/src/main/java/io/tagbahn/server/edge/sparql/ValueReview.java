@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Reports the remembered selections again after the facts have changed, and then outdates this node's earlier reports.
@@ -40,6 +41,7 @@ final class ValueReview implements Runnable {
     private final RememberedValues remembered;
     private final Queue queue;
     private final SparqlTerms config;
+    private final LongSupplier ticker;
     private final InstantSource clock;
 
     ValueReview(
@@ -47,7 +49,9 @@ final class ValueReview implements Runnable {
             RememberedValues remembered,
             Queue queue,
             SparqlTerms config,
+            LongSupplier ticker,
             InstantSource clock) {
+        this.ticker = ticker;
         this.selector = selector;
         this.remembered = remembered;
         this.queue = queue;
@@ -63,9 +67,9 @@ final class ValueReview implements Runnable {
             while (true) {
                 Duration least = last.compareTo(config.copyAge()) > 0 ? last : config.copyAge();
                 Thread.sleep(least.multipliedBy(PAUSE_FACTOR).plus(PAUSE_MIN));
-                long startNanos = System.nanoTime();
+                long startNanos = ticker.getAsLong();
                 remembered.byQuery().forEach(this::review);
-                last = Duration.ofNanos(System.nanoTime() - startNanos);
+                last = Duration.ofNanos(ticker.getAsLong() - startNanos);
             }
         } catch (InterruptedException _) {
             // The node is stopping.
@@ -109,7 +113,7 @@ final class ValueReview implements Runnable {
 
     private void runAs(Asker asker, Use use, BiConsumer<CallContext, Budget> task) {
         CallContext context = asker.context.withDeadline(config.time());
-        long startNanos = System.nanoTime();
+        long startNanos = ticker.getAsLong();
         try {
             BlockingCalls.await(
                     queue.submit(use.request(), context, budget -> task.accept(context, budget)),
@@ -119,6 +123,6 @@ final class ValueReview implements Runnable {
             throw e;
         }
         // Slow queries with many values must leave the thread to callers for half of the time.
-        LockSupport.parkNanos(System.nanoTime() - startNanos);
+        LockSupport.parkNanos(ticker.getAsLong() - startNanos);
     }
 }
