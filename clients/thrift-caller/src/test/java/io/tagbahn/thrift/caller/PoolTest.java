@@ -30,6 +30,12 @@ class PoolTest extends Ledgers {
 
     /** The first calls wait with their connections until all have started, so that the pool grows as far as it may. */
     private void callAtOnce(ThriftCaller<NewerLedger.Client> ledger, int threads, int connections) throws Exception {
+        callAtOnce(ledger, threads, connections, () -> {});
+    }
+
+    private void callAtOnce(
+            ThriftCaller<NewerLedger.Client> ledger, int threads, int connections, Runnable whileWaiting)
+            throws Exception {
         CompletableFuture<Boolean> gate = new CompletableFuture<>();
         AtomicInteger connected = new AtomicInteger();
         List<Future<String>> calls = new ArrayList<>();
@@ -44,6 +50,7 @@ class PoolTest extends Ledgers {
             }
             try {
                 await().until(() -> ledger.caller().counters().calls() == threads && connected.get() >= connections);
+                whileWaiting.run();
             } finally {
                 gate.complete(true);
             }
@@ -58,9 +65,16 @@ class PoolTest extends Ledgers {
     void twoThousandVirtualThreadsShareFewConnections() throws Exception {
         LedgerServer server = server("a");
 
-        callAtOnce(ledger(server.port()), 2_000, BulkheadConfig.defaults().perHostMax());
+        int limit = BulkheadConfig.defaults().perHostMax();
 
-        assertThat(server.acceptedConnections()).isLessThan(500);
+        callAtOnce(
+                ledger(server.port()),
+                2_000,
+                limit,
+                () -> assertThat(server.acceptedConnections()).isLessThanOrEqualTo(limit));
+
+        // The slower the server takes up new connections, the more idle ones the pool closes to free its workers.
+        assertThat(server.acceptedConnections()).isLessThan(2_000);
     }
 
     /** If each caller had to wait until another's connection has been idle for long enough, they would run out of time. */
