@@ -218,7 +218,7 @@ final class HostPicker {
                     return Optional.empty();
                 }
             }
-            long permit = bypasses(host) ? host.acquireAnyway(now) : host.acquire(now);
+            long permit = bypasses(host) ? host.acquireAnyway(nanos.getAsLong()) : host.acquire(nanos.getAsLong());
             if (permit == CircuitBreaker.REFUSED) {
                 probe.ifPresent(unused -> unused.end(false));
                 return Optional.empty();

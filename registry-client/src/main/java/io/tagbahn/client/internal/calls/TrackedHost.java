@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A host and this caller's statistics about it. The object lives for as long as the host is listed. */
 final class TrackedHost {
@@ -74,7 +75,7 @@ final class TrackedHost {
     private volatile Optional<HostFailure> lastFailure = Optional.empty();
     private volatile boolean ramping;
     /** When the host last responded, or got its first call after that. Meaningful only while calls are in flight. */
-    private volatile long quietSinceNanos;
+    private final AtomicLong quietSinceNanos;
     /**
      * Calls diverted because the host was stalled. They count as failures if its pending call times out; otherwise the
      * breaker would never open.
@@ -106,6 +107,7 @@ final class TrackedHost {
         this.pausedUntilNanos = nowNanos;
         this.avoidedUntilNanos = nowNanos;
         this.calledNanos = nowNanos;
+        this.quietSinceNanos = new AtomicLong(nowNanos);
         this.respondedNanos = nowNanos;
         this.answeredNanos = nowNanos;
     }
@@ -215,11 +217,11 @@ final class TrackedHost {
      * probably hung, which further calls would discover only by timing out.
      */
     boolean isStalled(long nowNanos) {
-        if (pending.get() == 0 || nowNanos - quietSinceNanos <= STALLING_NANOS_MIN) {
+        if (pending.get() == 0 || nowNanos - quietSinceNanos.get() <= STALLING_NANOS_MIN) {
             return false;
         }
         double usualNanos = latencyNanos(nowNanos);
-        return usualNanos > 0 && nowNanos - quietSinceNanos > STALLING_TIMES * usualNanos;
+        return usualNanos > 0 && nowNanos - quietSinceNanos.get() > STALLING_TIMES * usualNanos;
     }
 
     /** Returns whether so many responses are missing that the host probably hangs. Unlike a stall, one or two slow calls do not cause it. */
@@ -231,16 +233,17 @@ final class TrackedHost {
         }
         double usualNanos = meanLatency.longNanos();
         double patienceNanos = Math.max(OVERDUE_TIMES * usualNanos, STALLING_NANOS_MIN);
-        double overdueNanos = nowNanos - quietSinceNanos - patienceNanos;
+        double overdueNanos = nowNanos - quietSinceNanos.get() - patienceNanos;
         // Calls that began together may all be long polls, so it takes a later one to show that the host hangs.
-        return calledNanos - quietSinceNanos > patienceNanos
+        return calledNanos - quietSinceNanos.get() > patienceNanos
                 && overdueNanos * (pending.get() - SLOW_CALLS_MAX) > MISSING_RESPONSES_MAX * usualNanos;
     }
 
     /** The open calls of a silent host may be long polls, so it gets another call after a second, and each time its silence has doubled. */
     private boolean isDueForCall(long nowNanos) {
         return pending.get() > 0
-                && nowNanos - calledNanos > Math.max(HostFeedback.SILENCE_MIN.toNanos(), calledNanos - quietSinceNanos)
+                && nowNanos - calledNanos
+                        > Math.max(HostFeedback.SILENCE_MIN.toNanos(), calledNanos - quietSinceNanos.get())
                 && !limit.wasOverloaded(nowNanos);
     }
 
@@ -256,7 +259,7 @@ final class TrackedHost {
     /** Like {@link #isOverloaded}, for a limit that slow responses have set. */
     boolean isQueueing(double sample, long nowNanos) {
         // A queue keeps yielding responses, whereas long polls fill the limit in silence.
-        boolean mayHoldPolls = !meanLatency.isKnown() || nowNanos - quietSinceNanos > meanLatency.unqueuedNanos();
+        boolean mayHoldPolls = !meanLatency.isKnown() || nowNanos - quietSinceNanos.get() > meanLatency.unqueuedNanos();
         return limit.mayQueue() && !limit.admits(pending.get(), sample) && !(mayHoldPolls && isDueForCall(nowNanos));
     }
 
@@ -294,7 +297,7 @@ final class TrackedHost {
 
     /** Returns for how long the host has had calls in flight without responding. */
     long silentNanos(long nowNanos) {
-        return pending.get() == 0 ? 0 : nowNanos - quietSinceNanos;
+        return pending.get() == 0 ? 0 : nowNanos - quietSinceNanos.get();
     }
 
     long usualNanos() {
@@ -405,11 +408,16 @@ final class TrackedHost {
                 unanswered.set(0);
             }
             if (unanswered.getAndIncrement() == 0) {
-                quietSinceNanos = nowNanos;
+                beQuietSince(nowNanos);
             }
             calledNanos = nowNanos;
         }
         return permit;
+    }
+
+    /** A virtual thread may have read the time seconds ago, which must not make a responding host look silent. */
+    private void beQuietSince(long nanos) {
+        quietSinceNanos.accumulateAndGet(nanos, (known, given) -> given - known > 0 ? given : known);
     }
 
     /** Stops counting an attempt as in flight, and returns how many there were. */
@@ -447,7 +455,7 @@ final class TrackedHost {
             answeredNanos = nowNanos;
         }
         if (!timedOut) {
-            quietSinceNanos = nowNanos;
+            beQuietSince(nowNanos);
             respondedNanos = nowNanos;
             excusedNanos = OptionalLong.empty();
             diverted.set(0);

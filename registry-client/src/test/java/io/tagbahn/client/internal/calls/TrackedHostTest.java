@@ -47,6 +47,16 @@ final class TrackedHostTest {
     }
 
     @Test
+    void callThatHasReadTheTimeLongAgoDoesNotMakeARespondingHostSilent() {
+        long longAgoNanos = time.getAsLong();
+        call(Outcome.ANSWER, Duration.ofSeconds(7));
+
+        assertThat(host.acquire(longAgoNanos)).isNotEqualTo(CircuitBreaker.REFUSED);
+
+        assertThat(host.silentNanos(time.getAsLong())).isZero();
+    }
+
+    @Test
     void shareGrowsDuringSlowStart() {
         host.beginSlowStart(time.getAsLong());
         assertThat(host.ramp(time.getAsLong())).isEqualTo(0.1);
