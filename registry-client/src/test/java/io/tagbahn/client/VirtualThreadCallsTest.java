@@ -18,8 +18,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,15 +29,6 @@ class VirtualThreadCallsTest {
     private static final SparqlSelector CHEAPEST =
             TestShop.selector("{ ?provider :offers [ :fee ?fee ] FILTER (?fee >= ?min) } ORDER BY ?fee LIMIT 1");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-
-    /** Slightly less than the silence after which a waiting call takes a backup. */
-    private static final Duration SILENCE = Duration.ofMillis(900);
-
-    /** The hosts respond on the caller's own threads, so a busy machine can make the best one look silent. */
-    private final AtomicLong longestSilenceNanos = new AtomicLong();
-
-    private final AtomicLong respondedNanos = new AtomicLong();
-    private final AtomicInteger needlessBackups = new AtomicInteger();
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2_000})
@@ -56,30 +45,17 @@ class VirtualThreadCallsTest {
                     .<Callable<Integer>>mapToObj(i -> () -> call(caller, i % values))
                     .toList();
 
-            assertThat(threads.invokeAll(calls)).extracting(Future::resultNow).contains(1);
-            assertThat(needlessBackups).hasValue(0);
+            assertThat(threads.invokeAll(calls)).extracting(Future::resultNow).containsOnly(1);
         }
     }
 
     /** Returns the port of the host, which responds after 50 ms. */
-    private int call(Caller caller, int min) {
-        return caller.call(CHEAPEST.with("min", min), Idempotency.NOT_IDEMPOTENT, host -> {
-            int port = host.instance().port();
-            if (port != 1 && noteSilence(respondedNanos.get()) < SILENCE.toNanos()) {
-                needlessBackups.incrementAndGet();
-            }
-            new CompletableFuture<Integer>()
-                    .completeOnTimeout(port, 50, TimeUnit.MILLISECONDS)
-                    .get();
-            if (port == 1) {
-                noteSilence(respondedNanos.getAndSet(System.nanoTime()));
-            }
-            return port;
-        });
-    }
-
-    /** Returns the longest time so far for which the best host has not responded. */
-    private long noteSilence(long sinceNanos) {
-        return longestSilenceNanos.accumulateAndGet(sinceNanos == 0 ? 0 : System.nanoTime() - sinceNanos, Math::max);
+    private static int call(Caller caller, int min) {
+        return caller.call(
+                CHEAPEST.with("min", min),
+                Idempotency.NOT_IDEMPOTENT,
+                host -> new CompletableFuture<Integer>()
+                        .completeOnTimeout(host.instance().port(), 50, TimeUnit.MILLISECONDS)
+                        .get());
     }
 }

@@ -73,8 +73,7 @@ class PoolTest extends Ledgers {
                 limit,
                 () -> assertThat(server.acceptedConnections()).isLessThanOrEqualTo(limit));
 
-        // The slower the server takes up new connections, the more idle ones the pool closes to free its workers.
-        assertThat(server.acceptedConnections()).isLessThan(2_000);
+        assertThat(server.acceptedConnections()).isLessThan(500);
     }
 
     /** If each caller had to wait until another's connection has been idle for long enough, they would run out of time. */
