@@ -46,6 +46,11 @@ record Resolution(DnsResponseCode code, List<RecordData> answers, long ttlSecond
 
     /** Returns whether this is an authoritative negative response (NXDOMAIN or NODATA), which needs an SOA record. */
     boolean isNegative() {
-        return answers.isEmpty() && (code.equals(DnsResponseCode.NOERROR) || code.equals(DnsResponseCode.NXDOMAIN));
+        return answers.isEmpty() && isAuthoritative();
+    }
+
+    /** Returns false if a resolver should ask another server. */
+    boolean isAuthoritative() {
+        return code.equals(DnsResponseCode.NOERROR) || code.equals(DnsResponseCode.NXDOMAIN);
     }
 }

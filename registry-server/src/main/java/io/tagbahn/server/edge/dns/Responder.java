@@ -6,6 +6,7 @@ import io.netty.handler.codec.dns.DnsRecord;
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import io.tagbahn.model.Origin;
+import io.tagbahn.server.edge.dns.RelatedQueries.Sender;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -14,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -45,8 +45,7 @@ final class Responder {
     private final LongSupplier ticker;
     private final DnsCounts counts;
     private final ByteBuffer scratch = ByteBuffer.allocate(TCP_BYTES_MAX);
-    private final AddressQueryPairs pairs = new AddressQueryPairs();
-    private final ResolutionAdmission resolutions = new ResolutionAdmission();
+    private final RelatedQueries related = new RelatedQueries();
     private int waiting;
 
     /** @param domains subdomains first */
@@ -73,13 +72,6 @@ final class Responder {
         return Math.max(DnsTerms.UDP_BYTES_MIN, Math.min(taken, udpBytesMax));
     }
 
-    /**
-     * The sender of a query.
-     *
-     * @param sinceNanos earliest possible arrival time of the query
-     */
-    record Sender(SocketAddress address, long sinceNanos) {}
-
     /** Returns the sender of a query that was just read. */
     Sender sender(SocketAddress address) {
         return new Sender(address, admission.unreadSince(ticker.getAsLong()));
@@ -93,16 +85,23 @@ final class Responder {
      */
     void respond(Query query, Sender sender, int bytesMax, Consumer<byte[]> ready) {
         long beganNanos = ticker.getAsLong();
-        Optional<DnsResponseCode> errorCode =
-                validate(query).or(() -> shed(query.questions().get(0), sender, bytesMax, beganNanos));
+        Optional<DnsResponseCode> errorCode = validate(query);
         if (errorCode.isPresent()) {
             ready.accept(errorResponse(query, errorCode.get(), bytesMax));
             return;
         }
+        Question question = query.questions().get(0);
+        boolean hasRoom = waiting < WAITING_MAX;
+        CompletionStage<List<Resolution>> found = related.resolve(
+                sender,
+                question,
+                beganNanos,
+                () -> (bytesMax == TCP_BYTES_MAX && related.takeRetry(sender.address(), question, beganNanos))
+                        || (hasRoom && admission.admits(sender.address(), sender.sinceNanos(), beganNanos)),
+                admitted -> admitted && hasRoom
+                        ? resolve(question, Origin.of(Origin.Api.DNS, sender.address()), new ArrayList<>(1), bytesMax)
+                        : shed());
         waiting++;
-        ServedDomain domain = domainOf(query.questions().get(0).domainName());
-        CompletionStage<List<Resolution>> found = resolve(
-                query.questions().get(0), Origin.of(Origin.Api.DNS, sender.address()), new ArrayList<>(1), bytesMax);
         boolean waits = !found.toCompletableFuture().isDone();
         if (waits) {
             admission.waitStarted();
@@ -115,12 +114,9 @@ final class Responder {
             if (error != null) {
                 log.error("DNS query failed", error);
             }
-            Resolution result = error == null ? chain.get(0) : Resolution.FAILED;
-            boolean failsWithPair =
-                    pairs.mustFail(sender.address(), query.questions().get(0), result, ticker.getAsLong());
             ready.accept(
-                    error == null && !failsWithPair
-                            ? successResponse(query, sender, domain, chain, bytesMax)
+                    error == null
+                            ? successResponse(query, sender, domainOf(question.domainName()), chain, bytesMax)
                             : errorResponse(query, DnsResponseCode.SERVFAIL, bytesMax));
         });
     }
@@ -193,17 +189,9 @@ final class Responder {
     }
 
     /** Sheds load with SERVFAIL. DNS has no code for overload, and SERVFAIL makes resolvers try another server. */
-    private Optional<DnsResponseCode> shed(Question question, Sender sender, int bytesMax, long nowNanos) {
-        SocketAddress address = sender.address();
-        boolean hasRoom = waiting < WAITING_MAX;
-        BooleanSupplier decision =
-                () -> (bytesMax == TCP_BYTES_MAX && resolutions.takeRetry(address, question, nowNanos))
-                        || (hasRoom && admission.admits(address, sender.sinceNanos(), nowNanos));
-        if (resolutions.admits(address, question, nowNanos, decision) && hasRoom) {
-            return Optional.empty();
-        }
+    private CompletionStage<List<Resolution>> shed() {
         counts.busy.increment();
-        return Optional.of(DnsResponseCode.SERVFAIL);
+        return CompletableFuture.completedFuture(List.of(Resolution.FAILED));
     }
 
     private byte[] errorResponse(Query query, DnsResponseCode code, int bytesMax) {
@@ -224,7 +212,7 @@ final class Responder {
         if (reply.isTruncated()) {
             counts.truncated.increment();
             if (bytesMax < TCP_BYTES_MAX) {
-                resolutions.truncated(sender.address(), query.questions().get(0), ticker.getAsLong());
+                related.truncated(sender.address(), query.questions().get(0), ticker.getAsLong());
             }
         }
         return reply.finish(udpBytesMax);

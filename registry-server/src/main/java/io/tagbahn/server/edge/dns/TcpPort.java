@@ -110,7 +110,7 @@ final class TcpPort extends ChannelInitializer<SocketChannel> {
     }
 
     /** A query that was read but not yet dispatched. */
-    private record QueuedQuery(Query query, Responder.Sender sender) {}
+    private record QueuedQuery(Query query, RelatedQueries.Sender sender) {}
 
     private final class Connection extends SimpleChannelInboundHandler<Query> {
 

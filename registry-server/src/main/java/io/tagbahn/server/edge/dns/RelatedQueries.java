@@ -7,16 +7,20 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * Admits or refuses the queries of one resolution together. Confined to one thread.
+ * Handles the queries of one resolution together. Confined to one thread.
  *
  * <p>A resolver asks for A and AAAA records from one socket, and repeats both queries over TCP after a truncated response. Once it
- * has one answer, glibc tries no other server. Only the first query is therefore subject to admission control.
+ * has one answer, even an empty one, glibc tries no other server. Only the first query is therefore subject to admission control,
+ * and the second gets an empty answer only if the first has not failed.
  */
-final class ResolutionAdmission {
+final class RelatedQueries {
 
     /** Beyond this number of awaited queries of either kind, the oldest is forgotten. */
     static final int AWAITED_MAX = 1_024;
@@ -24,9 +28,23 @@ final class ResolutionAdmission {
     /** The longest time between two queries of a resolution. It allows for a lost SYN. */
     static final Duration WINDOW = Duration.ofSeconds(3);
 
+    /**
+     * The sender of a query.
+     *
+     * @param sinceNanos earliest possible arrival time of the query
+     */
+    record Sender(SocketAddress address, long sinceNanos) {}
+
     private record Pair(SocketAddress socket, DomainName name) {}
 
-    private record Decision(DnsRecordType type, boolean admitted, long atNanos) {}
+    private record FirstQuery(DnsRecordType type, boolean admitted, long atNanos, CompletionStage<Boolean> failed) {
+
+        CompletionStage<List<Resolution>> confirm(List<Resolution> second) {
+            return second.getFirst().isNegative()
+                    ? failed.thenApply(hasFailed -> hasFailed ? List.of(Resolution.FAILED) : second)
+                    : CompletableFuture.completedFuture(second);
+        }
+    }
 
     /** A retry comes from another port. */
     private record Retry(InetAddress host, DomainName name) {
@@ -38,23 +56,33 @@ final class ResolutionAdmission {
 
     private record Truncations(int count, long lastNanos) {}
 
-    private final Map<Pair, Decision> firstOfPair = new LinkedHashMap<>();
+    private final Map<Pair, FirstQuery> firstOfPair = new LinkedHashMap<>();
     private final Map<Retry, Truncations> truncations = new LinkedHashMap<>();
 
+    /** Resolves a query to its chain of aliases, or refuses it. */
+    interface Lookup {
+        CompletionStage<List<Resolution>> start(boolean admitted);
+    }
+
     /** @param admission decides on a query that is not the second of a pair */
-    boolean admits(SocketAddress sender, Question question, long nowNanos, BooleanSupplier admission) {
+    CompletionStage<List<Resolution>> resolve(
+            Sender sender, Question question, long nowNanos, BooleanSupplier admission, Lookup lookup) {
         DnsRecordType type = question.type();
         if (!type.equals(DnsRecordType.A) && !type.equals(DnsRecordType.AAAA)) {
-            return admission.getAsBoolean();
+            return lookup.start(admission.getAsBoolean());
         }
-        Pair pair = new Pair(sender, question.domainName());
-        Decision first = firstOfPair.remove(pair);
-        if (first != null && !first.type().equals(type) && nowNanos - first.atNanos() < WINDOW.toNanos()) {
-            return first.admitted();
+        Pair pair = new Pair(sender.address(), question.domainName());
+        FirstQuery first = firstOfPair.remove(pair);
+        // The time of arrival counts, because a node that has just started can be slow to handle its first query.
+        if (first != null && !first.type().equals(type) && sender.sinceNanos() - first.atNanos() < WINDOW.toNanos()) {
+            return lookup.start(first.admitted()).thenCompose(first::confirm);
         }
         boolean admitted = admission.getAsBoolean();
-        remember(firstOfPair, pair, new Decision(type, admitted, nowNanos));
-        return admitted;
+        CompletionStage<List<Resolution>> result = lookup.start(admitted);
+        CompletionStage<Boolean> failed = result.handle(
+                (chain, error) -> error != null || !chain.getFirst().isAuthoritative());
+        remember(firstOfPair, pair, new FirstQuery(type, admitted, nowNanos, failed));
+        return result;
     }
 
     /** Records a truncated UDP response, which entitles its receiver to one retry over TCP. */
