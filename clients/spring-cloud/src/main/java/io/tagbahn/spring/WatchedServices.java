@@ -47,6 +47,7 @@ public final class WatchedServices implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(WatchedServices.class);
 
     private static final Duration SELECTIONS_WAIT_MAX = Duration.ofSeconds(30);
+    private static final Duration LISTING_RETRY_PAUSE = Duration.ofMillis(200);
 
     private final RegistryClient registry;
     private final LongSupplier nanos;
@@ -64,7 +65,7 @@ public final class WatchedServices implements AutoCloseable {
     private final ServiceNames names;
     private final AtomicLong version = new AtomicLong();
     private final AtomicBoolean warnedOfNoNames = new AtomicBoolean();
-    /** Completes when the first request for the service names has ended, with any outcome. */
+    /** Completes when the first listing of the service names has ended, with any outcome. */
     private final CompletableFuture<Void> firstListing = new CompletableFuture<>();
 
     private volatile boolean idsRequested;
@@ -238,7 +239,7 @@ public final class WatchedServices implements AutoCloseable {
      */
     CompletableFuture<List<String>> idsAsync() {
         idsRequested = true;
-        return names.fetch().handle((listed, error) -> {
+        return fetchNames(nanos.getAsLong() + timeout.toNanos()).handle((listed, error) -> {
             firstListing.complete(null);
             if (error == null) {
                 return knownIds();
@@ -251,6 +252,21 @@ public final class WatchedServices implements AutoCloseable {
                 log.warn("listing no services until the registry responds: {}", cause.getMessage());
             }
             return List.of();
+        });
+    }
+
+    /** Like the first lookup of a service, the first listing waits for a slow or busy registry until the timeout. */
+    private CompletableFuture<List<String>> fetchNames(long deadlineNanos) {
+        return names.fetch().exceptionallyCompose(error -> {
+            if (firstListing.isDone()
+                    || nanos.getAsLong() - deadlineNanos >= 0
+                    || registry.engine().isClosed()
+                    || failure("the service names", error) instanceof Unauthorized) {
+                return CompletableFuture.failedFuture(error);
+            }
+            CompletableFuture<Void> pause = firstListing.copy();
+            registry.engine().after(LISTING_RETRY_PAUSE, () -> pause.complete(null));
+            return pause.thenCompose(_ -> fetchNames(deadlineNanos));
         });
     }
 
@@ -501,5 +517,6 @@ public final class WatchedServices implements AutoCloseable {
             selected.values().forEach(Service::close);
             selections.close();
         }
+        firstListing.complete(null);
     }
 }

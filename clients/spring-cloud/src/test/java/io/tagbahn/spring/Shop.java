@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
+
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.testing.ChildProcess;
 import java.util.ArrayList;
@@ -103,6 +105,7 @@ final class Shop {
     private static SpringApplicationBuilder application(Class<?> application, WebApplicationType type) {
         return new SpringApplicationBuilder(application)
                 .web(type)
+                .properties("tagbahn.discovery.timeout=" + PATIENCE.toMillis())
                 .properties(
                         "spring.cloud.gateway.server.webmvc.enabled=false", "spring.cloud.gateway.mvc.enabled=false")
                 .properties("spring.cloud.gateway.server.webflux.enabled=" + (type == WebApplicationType.REACTIVE));

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -305,6 +306,24 @@ class SpringCloudTest {
                         .toIterable())
                 .hasSize(1);
         assertThat(consumer.getBean(DiscoveryClient.class).getServices()).containsExactly("shop", "legacy");
+    }
+
+    @Test
+    void firstListingWaitsForTheRegistry() {
+        ConfigurableApplicationContext consumer =
+                consumer("--tagbahn.discovery.meanings.anyshop=Shop", "--tagbahn.discovery.heartbeat-interval=1h");
+        RegistryClient client = consumer.getBean(RegistryClient.class);
+        cluster.stop(0);
+        long failed = client.counters().failed();
+
+        CompletableFuture<List<String>> listed = consumer.getBean(ReactiveDiscoveryClient.class)
+                .getServices()
+                .collectList()
+                .toFuture();
+        await().until(() -> client.counters().failed() > failed);
+        cluster.start(0);
+
+        assertThat(listed).succeedsWithin(PATIENCE).isEqualTo(List.of("anyshop"));
     }
 
     @Test
