@@ -76,7 +76,8 @@ public record CallerContext(
             RandomGenerator random,
             BooleanSupplier isClosed) {
         CallerCounters counters = new CallerCounters(listener, callbacks);
-        HostPool pool = new HostPool(config, nanos, counters);
+        PauseDetector pauses = new PauseDetector(timer, nanos, isClosed);
+        HostPool pool = new HostPool(config, nanos, pauses::pausedNanos, counters);
         RetryConfig retry = config.retry();
         Bulkhead bulkhead = new Bulkhead(config.bulkhead(), timer, nanos);
         return new CallerContext(
@@ -98,7 +99,7 @@ public record CallerContext(
                 timer,
                 (delay, step) -> timer.after(delay, () -> callbacks.execute(step)),
                 callbacks,
-                new PauseDetector(timer, nanos, isClosed),
+                pauses,
                 nanos,
                 random,
                 isClosed);

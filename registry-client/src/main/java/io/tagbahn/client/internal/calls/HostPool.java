@@ -51,6 +51,7 @@ final class HostPool {
 
     private final CallerConfig config;
     private final LongSupplier nanos;
+    private final LongSupplier pausedNanos;
     private final CallerCounters counters;
     private final ProbeSchedule probes;
     private final Map<Integer, AtomicLong> turns = new ConcurrentHashMap<>();
@@ -63,7 +64,8 @@ final class HostPool {
     @GuardedBy("this")
     private final Map<Key, Gone> gone = new LinkedHashMap<>();
 
-    HostPool(CallerConfig config, LongSupplier nanos, CallerCounters counters) {
+    HostPool(CallerConfig config, LongSupplier nanos, LongSupplier pausedNanos, CallerCounters counters) {
+        this.pausedNanos = pausedNanos;
         this.config = config;
         this.nanos = nanos;
         this.counters = counters;
@@ -136,7 +138,7 @@ final class HostPool {
                 .map(each -> new CircuitBreaker(
                         each, nanos, (from, to) -> breakerChanged(Objects.requireNonNull(tracked.get()), from, to)));
         TrackedHost host =
-                new TrackedHost(instance, breaker, limitMax, config.spread().slowStart(), now);
+                new TrackedHost(instance, breaker, limitMax, config.spread().slowStart(), pausedNanos, now);
         tracked.set(host);
         if (isLate) {
             host.beginSlowStart(now);

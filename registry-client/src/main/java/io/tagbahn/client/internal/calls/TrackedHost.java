@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /** A host and this caller's statistics about it. The object lives for as long as the host is listed. */
 final class TrackedHost {
@@ -37,6 +38,7 @@ final class TrackedHost {
     private final Optional<CircuitBreaker> breaker;
     private final HostConcurrencyLimit limit;
     private final long slowStartNanos;
+    private final LongSupplier callerPausedNanos;
     private final AtomicInteger pending = new AtomicInteger();
     /** The calls that have left the bulkhead's queue for this host, and are not sent yet. */
     private final AtomicInteger reserved = new AtomicInteger();
@@ -76,6 +78,8 @@ final class TrackedHost {
     private volatile boolean ramping;
     /** When the host last responded, or got its first call after that. Meaningful only while calls are in flight. */
     private final AtomicLong quietSinceNanos;
+    /** The sum of the caller's pauses at that time. */
+    private volatile long pausedBeforeNanos;
     /**
      * Calls diverted because the host was stalled. They count as failures if its pending call times out; otherwise the
      * breaker would never open.
@@ -98,7 +102,15 @@ final class TrackedHost {
     private long ejectedUntilNanos;
     private int ejections;
 
-    TrackedHost(Instance instance, Optional<CircuitBreaker> breaker, int limitMax, Duration slowStart, long nowNanos) {
+    /** @param callerPausedNanos returns the sum of this process's pauses so far */
+    TrackedHost(
+            Instance instance,
+            Optional<CircuitBreaker> breaker,
+            int limitMax,
+            Duration slowStart,
+            LongSupplier callerPausedNanos,
+            long nowNanos) {
+        this.callerPausedNanos = callerPausedNanos;
         this.instance = instance;
         this.breaker = breaker;
         this.limit = new HostConcurrencyLimit(limitMax, nowNanos);
@@ -295,9 +307,11 @@ final class TrackedHost {
         return isStalled(nowNanos) || silentNanos(nowNanos) >= HostFeedback.SILENCE_MIN.toNanos();
     }
 
-    /** Returns for how long the host has had calls in flight without responding. */
+    /** Returns for how long the host has had calls in flight without responding, apart from pauses of the caller. */
     long silentNanos(long nowNanos) {
-        return pending.get() == 0 ? 0 : nowNanos - quietSinceNanos.get();
+        return pending.get() == 0
+                ? 0
+                : nowNanos - quietSinceNanos.get() - (callerPausedNanos.getAsLong() - pausedBeforeNanos);
     }
 
     long usualNanos() {
@@ -417,6 +431,7 @@ final class TrackedHost {
 
     /** A virtual thread may have read the time seconds ago, which must not make a responding host look silent. */
     private void beQuietSince(long nanos) {
+        pausedBeforeNanos = callerPausedNanos.getAsLong();
         quietSinceNanos.accumulateAndGet(nanos, (known, given) -> given - known > 0 ? given : known);
     }
 

@@ -60,6 +60,7 @@ final class BurstSimulation {
     private final double timeout;
     private final Shape shape;
     private final Caller caller;
+    private long resumedNanos = -1;
 
     BurstSimulation(long seed, Shape shape, double latency, double timeout) {
         this.random = new SplittableRandom(seed);
@@ -116,6 +117,12 @@ final class BurstSimulation {
         time.pass(seconds(duration));
     }
 
+    /** Stops the caller's process. Its timers then run before it has read the responses that have arrived meanwhile. */
+    void pause(double duration) {
+        time.freeze(seconds(duration));
+        resumedNanos = time.getAsLong();
+    }
+
     double now() {
         return time.getAsLong() / 1e9;
     }
@@ -161,7 +168,13 @@ final class BurstSimulation {
         });
         var _ = response.whenComplete((_, _) -> work.cancel(true));
         double takes = (call.provider == 0 ? latency : backupLatency) * shape.draw(random);
-        time.after(seconds(takes), () -> work.complete("paid"));
+        time.after(seconds(takes), () -> {
+            if (time.getAsLong() == resumedNanos) {
+                time.after(seconds(0.001), () -> work.complete("paid"));
+            } else {
+                work.complete("paid");
+            }
+        });
         return response;
     }
 

@@ -93,6 +93,23 @@ final class BurstSimulationTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
+    void pauseOfTheCallerDoesNotChangeTheProvider(Scenario scenario) {
+        double pause = 2 + 4 * scenario.latency();
+        double timeout = scenario.generousTimeout() + 4 * pause;
+        BurstSimulation simulation = scenario.start(timeout);
+        simulation.steady(20, 1 / scenario.latency());
+
+        List<Call> calls = simulation.burst(scenario.concurrency() + scenario.clients());
+        simulation.pause(pause);
+        simulation.pass(timeout);
+
+        assertThat(count(calls, call -> call.isLost() || call.provider != 0))
+                .as("calls that the best provider has not answered in %s", scenario)
+                .isZero();
+    }
+
+    @ParameterizedTest
+    @MethodSource("scenarios")
     void cancelledCallsCostNoOtherCall(Scenario scenario) {
         BurstSimulation simulation = scenario.start(scenario.generousTimeout());
         simulation.steady(20, 1 / scenario.latency());

@@ -45,7 +45,7 @@ class HostRosterTest {
         CallerConfig config =
                 CallerConfig.defaults().withSpread(SpreadConfig.defaults().near(zone(0)));
         CallerCounters counters = new CallerCounters(events::add, Runnable::run);
-        return new HostRoster(config, time, counters, new HostPool(config, time, counters));
+        return new HostRoster(config, time, counters, new HostPool(config, time, () -> 0, counters));
     }
 
     private void change(List<Instance> removed) {

@@ -19,6 +19,7 @@ final class TrackedHostTest {
             Optional.of(new CircuitBreaker(BREAKER, time, (from, to) -> {})),
             64,
             Duration.ofSeconds(10),
+            () -> 0,
             0);
 
     private void call(Outcome outcome, Duration takes) {

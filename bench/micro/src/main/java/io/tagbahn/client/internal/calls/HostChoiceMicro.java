@@ -39,7 +39,7 @@ public class HostChoiceMicro {
     private final List<Instance> instances =
             IntStream.range(0, HOSTS).mapToObj(HostChoiceMicro::host).toList();
     private final CallerCounters counters = new CallerCounters(CallListener.NONE, Runnable::run);
-    private final HostPool pool = new HostPool(config, System::nanoTime, counters);
+    private final HostPool pool = new HostPool(config, System::nanoTime, () -> 0, counters);
     private final HostRoster roster = listed();
     private final HostPicker choice = new HostPicker(
             config,
