@@ -18,11 +18,11 @@ import java.util.function.BooleanSupplier;
  *
  * <p>A resolver asks for A and AAAA records from one socket, and repeats both queries over TCP after a truncated response. Once it
  * has one answer, even an empty one, glibc tries no other server. Only the first query is therefore subject to admission control,
- * and the second gets an empty answer only if the first has not failed.
+ * and the AAAA query gets an empty answer only if the A query has not failed.
  */
 final class RelatedQueries {
 
-    /** Beyond this number of awaited queries of either kind, the oldest is forgotten. */
+    /** Beyond this number of awaited queries of one kind, the oldest is forgotten. */
     static final int AWAITED_MAX = 1_024;
 
     /** The longest time between two queries of a resolution. It allows for a lost SYN. */
@@ -37,12 +37,15 @@ final class RelatedQueries {
 
     private record Pair(SocketAddress socket, DomainName name) {}
 
-    private record FirstQuery(DnsRecordType type, boolean admitted, long atNanos, CompletionStage<Boolean> failed) {
+    private record Decision(DnsRecordType type, boolean admitted, long atNanos) {}
 
-        CompletionStage<List<Resolution>> confirm(List<Resolution> second) {
-            return second.getFirst().isNegative()
-                    ? failed.thenApply(hasFailed -> hasFailed ? List.of(Resolution.FAILED) : second)
-                    : CompletableFuture.completedFuture(second);
+    /** An A query that has failed, or still may. */
+    private record Doubt(CompletionStage<Boolean> failed, long atNanos) {
+
+        CompletionStage<List<Resolution>> confirm(List<Resolution> answer) {
+            return answer.getFirst().isNegative()
+                    ? failed.thenApply(hasFailed -> hasFailed ? List.of(Resolution.FAILED) : answer)
+                    : CompletableFuture.completedFuture(answer);
         }
     }
 
@@ -56,7 +59,8 @@ final class RelatedQueries {
 
     private record Truncations(int count, long lastNanos) {}
 
-    private final Map<Pair, FirstQuery> firstOfPair = new LinkedHashMap<>();
+    private final Map<Pair, Decision> firstOfPair = new LinkedHashMap<>();
+    private final Map<Pair, Doubt> doubts = new LinkedHashMap<>();
     private final Map<Retry, Truncations> truncations = new LinkedHashMap<>();
 
     /** Resolves a query to its chain of aliases, or refuses it. */
@@ -72,17 +76,41 @@ final class RelatedQueries {
             return lookup.start(admission.getAsBoolean());
         }
         Pair pair = new Pair(sender.address(), question.domainName());
-        FirstQuery first = firstOfPair.remove(pair);
-        // The time of arrival counts, because a node that has just started can be slow to handle its first query.
-        if (first != null && !first.type().equals(type) && sender.sinceNanos() - first.atNanos() < WINDOW.toNanos()) {
-            return lookup.start(first.admitted()).thenCompose(first::confirm);
+        Doubt earlier = doubts.remove(pair);
+        CompletionStage<List<Resolution>> result = lookup.start(admits(pair, type, sender, nowNanos, admission));
+        if (type.equals(DnsRecordType.AAAA)) {
+            return earlier != null && follows(sender, earlier.atNanos())
+                    ? result.thenCompose(earlier::confirm)
+                    : result;
+        }
+        CompletableFuture<Boolean> failed = result.handle(
+                        (chain, error) -> error != null || !chain.getFirst().isAuthoritative())
+                .toCompletableFuture();
+        if (failed.getNow(true)) {
+            Doubt doubt = new Doubt(failed, nowNanos);
+            remember(doubts, pair, doubt);
+            doubt.failed().thenAccept(hasFailed -> {
+                if (!hasFailed) {
+                    doubts.remove(pair, doubt);
+                }
+            });
+        }
+        return result;
+    }
+
+    private boolean admits(Pair pair, DnsRecordType type, Sender sender, long nowNanos, BooleanSupplier admission) {
+        Decision first = firstOfPair.remove(pair);
+        if (first != null && !first.type().equals(type) && follows(sender, first.atNanos())) {
+            return first.admitted();
         }
         boolean admitted = admission.getAsBoolean();
-        CompletionStage<List<Resolution>> result = lookup.start(admitted);
-        CompletionStage<Boolean> failed = result.handle(
-                (chain, error) -> error != null || !chain.getFirst().isAuthoritative());
-        remember(firstOfPair, pair, new FirstQuery(type, admitted, nowNanos, failed));
-        return result;
+        remember(firstOfPair, pair, new Decision(type, admitted, nowNanos));
+        return admitted;
+    }
+
+    /** The time of arrival counts, because a node that has just started can be slow to handle its first query. */
+    private static boolean follows(Sender sender, long earlierNanos) {
+        return sender.sinceNanos() - earlierNanos < WINDOW.toNanos();
     }
 
     /** Records a truncated UDP response, which entitles its receiver to one retry over TCP. */

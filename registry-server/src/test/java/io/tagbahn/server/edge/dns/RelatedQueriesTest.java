@@ -106,6 +106,27 @@ class RelatedQueriesTest {
     }
 
     @Test
+    void pairFailsAfterASingleQueryFromTheSameSocket() {
+        ask(1, V6, EMPTY);
+        ask(1, V4, FAILED);
+
+        assertThat(ask(1, V6, EMPTY)).isEqualTo(FAILED);
+    }
+
+    @Test
+    void onlyOtherFailuresDisplaceAFailure() {
+        ask(0, V4, FAILED);
+        ask(1, V4, FAILED);
+        for (int number = 2; number <= RelatedQueries.AWAITED_MAX; number++) {
+            ask(number, V4, FAILED);
+            ask(RelatedQueries.AWAITED_MAX + number, V4, FOUND);
+        }
+
+        assertThat(ask(0, V6, EMPTY)).isEqualTo(EMPTY);
+        assertThat(ask(1, V6, EMPTY)).isEqualTo(FAILED);
+    }
+
+    @Test
     void pairSurvivesAStallOfTheNode() {
         ask(1, V4, FAILED);
         nowNanos += 2 * WINDOW_NANOS;
@@ -128,12 +149,14 @@ class RelatedQueriesTest {
             admits(number, V4, true);
         }
         related.truncated(port(1), V4, 0);
+        ask(3, V4, FAILED);
 
         assertThat(admits(1, V6, false)).isTrue();
         assertThat(admits(0, V6, false)).isFalse();
         nowNanos = WINDOW_NANOS;
         arrivalNanos = WINDOW_NANOS;
         assertThat(admits(2, V6, false)).isFalse();
+        assertThat(ask(3, V6, EMPTY)).isEqualTo(EMPTY);
         assertThat(related.takeRetry(port(1), V4, WINDOW_NANOS)).isFalse();
     }
 }
