@@ -62,8 +62,8 @@ public final class TagbahnDiscoveryClient implements DiscoveryClient {
     }
 
     /**
-     * Returns the semantic aliases and the registered service names, without tags. The first call waits for the registry
-     * until the timeout. After that, the list is empty until the registry has first responded.
+     * Returns the semantic aliases and the registered service names, without tags. The first call is retried until the
+     * timeout. After that, the list is empty until the registry has first responded.
      */
     @Override
     public List<String> getServices() {

@@ -10,6 +10,7 @@ import io.tagbahn.client.internal.runtime.Demand;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Unauthorized;
 import java.time.Duration;
 import java.util.Collection;
@@ -27,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -255,18 +257,21 @@ public final class WatchedServices implements AutoCloseable {
         });
     }
 
-    /** Like the first lookup of a service, the first listing waits for a slow or busy registry until the timeout. */
+    /** Like the first lookup of a service, the first listing is retried until the timeout if the registry is slow or busy. */
     private CompletableFuture<List<String>> fetchNames(long deadlineNanos) {
         return names.fetch().exceptionallyCompose(error -> {
+            RegistryException cause = failure("the service names", error);
             if (firstListing.isDone()
                     || nanos.getAsLong() - deadlineNanos >= 0
                     || registry.engine().isClosed()
-                    || failure("the service names", error) instanceof Unauthorized) {
+                    || cause instanceof Unauthorized
+                    || cause instanceof RegistryFault) {
                 return CompletableFuture.failedFuture(error);
             }
-            CompletableFuture<Void> pause = firstListing.copy();
-            registry.engine().after(LISTING_RETRY_PAUSE, () -> pause.complete(null));
-            return pause.thenCompose(_ -> fetchNames(deadlineNanos));
+            // The client's timer would drop the retry if the client is closed, and the listing would never end.
+            return CompletableFuture.runAsync(
+                            () -> LockSupport.parkNanos(LISTING_RETRY_PAUSE.toNanos()), Thread::startVirtualThread)
+                    .thenCompose(_ -> fetchNames(deadlineNanos));
         });
     }
 
@@ -517,6 +522,5 @@ public final class WatchedServices implements AutoCloseable {
             selected.values().forEach(Service::close);
             selections.close();
         }
-        firstListing.complete(null);
     }
 }

@@ -327,6 +327,24 @@ class SpringCloudTest {
     }
 
     @Test
+    void firstListingEndsWhenTheClientIsClosed() {
+        ConfigurableApplicationContext consumer =
+                consumer("--tagbahn.discovery.timeout=1h", "--tagbahn.discovery.heartbeat-interval=1h");
+        RegistryClient client = consumer.getBean(RegistryClient.class);
+        cluster.stop(0);
+        long failed = client.counters().failed();
+
+        CompletableFuture<List<String>> listed = consumer.getBean(ReactiveDiscoveryClient.class)
+                .getServices()
+                .collectList()
+                .toFuture();
+        await().pollInterval(Duration.ofMillis(5)).until(() -> client.counters().failed() > failed);
+        client.close();
+
+        assertThat(listed).succeedsWithin(PATIENCE).isEqualTo(List.of());
+    }
+
+    @Test
     void unknownConceptIsNamedInsteadOfATimeout() {
         DiscoveryClient client = consumer(
                         "--tagbahn.discovery.timeout=300ms", "--tagbahn.discovery.meanings.typo=paymnt")
