@@ -40,8 +40,9 @@ final class RelatedQueries {
     private record Decision(DnsRecordType type, boolean admitted, long atNanos) {}
 
     /** An A query that has failed, or still may. */
-    private record Doubt(CompletionStage<Boolean> failed, long atNanos) {
+    private record UnresolvedQuery(CompletionStage<Boolean> failed, long atNanos) {
 
+        /** Holds back an empty AAAA answer until this query has ended, and replaces it if this query has failed. */
         CompletionStage<List<Resolution>> confirm(List<Resolution> answer) {
             return answer.getFirst().isNegative()
                     ? failed.thenApply(hasFailed -> hasFailed ? List.of(Resolution.FAILED) : answer)
@@ -60,7 +61,7 @@ final class RelatedQueries {
     private record Truncations(int count, long lastNanos) {}
 
     private final Map<Pair, Decision> firstOfPair = new LinkedHashMap<>();
-    private final Map<Pair, Doubt> doubts = new LinkedHashMap<>();
+    private final Map<Pair, UnresolvedQuery> unresolved = new LinkedHashMap<>();
     private final Map<Retry, Truncations> truncations = new LinkedHashMap<>();
 
     /** Resolves a query to its chain of aliases, or refuses it. */
@@ -76,7 +77,7 @@ final class RelatedQueries {
             return lookup.start(admission.getAsBoolean());
         }
         Pair pair = new Pair(sender.address(), question.domainName());
-        Doubt earlier = doubts.remove(pair);
+        UnresolvedQuery earlier = unresolved.remove(pair);
         CompletionStage<List<Resolution>> result = lookup.start(admits(pair, type, sender, nowNanos, admission));
         if (type.equals(DnsRecordType.AAAA)) {
             return earlier != null && follows(sender, earlier.atNanos())
@@ -87,11 +88,11 @@ final class RelatedQueries {
                         (chain, error) -> error != null || !chain.getFirst().isAuthoritative())
                 .toCompletableFuture();
         if (failed.getNow(true)) {
-            Doubt doubt = new Doubt(failed, nowNanos);
-            remember(doubts, pair, doubt);
-            doubt.failed().thenAccept(hasFailed -> {
+            UnresolvedQuery query = new UnresolvedQuery(failed, nowNanos);
+            remember(unresolved, pair, query);
+            query.failed().thenAccept(hasFailed -> {
                 if (!hasFailed) {
-                    doubts.remove(pair, doubt);
+                    unresolved.remove(pair, query);
                 }
             });
         }
