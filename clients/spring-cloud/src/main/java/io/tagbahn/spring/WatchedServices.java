@@ -7,6 +7,7 @@ import io.tagbahn.client.calls.InstanceWatch;
 import io.tagbahn.client.internal.hosts.Ranking;
 import io.tagbahn.client.internal.hosts.RefusedHosts;
 import io.tagbahn.client.internal.runtime.Demand;
+import io.tagbahn.concurrent.Jitter;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -268,9 +270,9 @@ public final class WatchedServices implements AutoCloseable {
                     || cause instanceof RegistryFault) {
                 return CompletableFuture.failedFuture(error);
             }
+            Duration pause = Jitter.shorten(LISTING_RETRY_PAUSE, ThreadLocalRandom.current());
             // The client's timer would drop the retry if the client is closed, and the listing would never end.
-            return CompletableFuture.runAsync(
-                            () -> LockSupport.parkNanos(LISTING_RETRY_PAUSE.toNanos()), Thread::startVirtualThread)
+            return CompletableFuture.runAsync(() -> LockSupport.parkNanos(pause.toNanos()), Thread::startVirtualThread)
                     .thenCompose(_ -> fetchNames(deadlineNanos));
         });
     }

@@ -310,17 +310,9 @@ class SpringCloudTest {
 
     @Test
     void firstListingWaitsForTheRegistry() {
-        ConfigurableApplicationContext consumer =
-                consumer("--tagbahn.discovery.meanings.anyshop=Shop", "--tagbahn.discovery.heartbeat-interval=1h");
-        RegistryClient client = consumer.getBean(RegistryClient.class);
-        cluster.stop(0);
-        long failed = client.counters().failed();
+        CompletableFuture<List<String>> listed = listDuringAnOutage(
+                consumer("--tagbahn.discovery.meanings.anyshop=Shop", "--tagbahn.discovery.heartbeat-interval=1h"));
 
-        CompletableFuture<List<String>> listed = consumer.getBean(ReactiveDiscoveryClient.class)
-                .getServices()
-                .collectList()
-                .toFuture();
-        await().until(() -> client.counters().failed() > failed);
         cluster.start(0);
 
         assertThat(listed).succeedsWithin(PATIENCE).isEqualTo(List.of("anyshop"));
@@ -330,18 +322,24 @@ class SpringCloudTest {
     void firstListingEndsWhenTheClientIsClosed() {
         ConfigurableApplicationContext consumer =
                 consumer("--tagbahn.discovery.timeout=1h", "--tagbahn.discovery.heartbeat-interval=1h");
+        CompletableFuture<List<String>> listed = listDuringAnOutage(consumer);
+
+        consumer.getBean(RegistryClient.class).close();
+
+        assertThat(listed).succeedsWithin(PATIENCE).isEqualTo(List.of());
+    }
+
+    /** Stops the node, starts a listing, and returns it once its first read has failed. */
+    private CompletableFuture<List<String>> listDuringAnOutage(ConfigurableApplicationContext consumer) {
         RegistryClient client = consumer.getBean(RegistryClient.class);
         cluster.stop(0);
         long failed = client.counters().failed();
-
         CompletableFuture<List<String>> listed = consumer.getBean(ReactiveDiscoveryClient.class)
                 .getServices()
                 .collectList()
                 .toFuture();
         await().pollInterval(Duration.ofMillis(5)).until(() -> client.counters().failed() > failed);
-        client.close();
-
-        assertThat(listed).succeedsWithin(PATIENCE).isEqualTo(List.of());
+        return listed;
     }
 
     @Test
